@@ -26,18 +26,17 @@ func apart(ctx context.Context, b *bench) ([]figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	rate, err := b.rateApart(ctx, ours)
+	rate, detail, err := b.rateApart(ctx, ours, "apart")
 	if err != nil {
 		return nil, err
 	}
-	detail := "etcd, API server and scheduler as processes of their own"
 	if _, err := os.Stat(harness.Bin("tools/kube-scheduler")); err == nil && b.hasUpstream() {
 		b.close()
-		theirs, err := b.rateApart(ctx, harness.Bin("tools"))
+		theirs, cost, err := b.rateApart(ctx, harness.Bin("tools"), "apart-upstream")
 		if err != nil {
 			return nil, fmt.Errorf("upstream: %w", err)
 		}
-		detail += "; " + ratio(rate, theirs, "/s")
+		detail += "; " + ratio(rate, theirs, "/s") + ", " + cost
 	}
 	return []figure{{fmt.Sprintf("%d pods on %d nodes, components apart", benchPods, benchNodes), "/s", "", rate, detail}}, nil
 }
@@ -57,52 +56,70 @@ func (b *bench) links(names ...string) (string, error) {
 	return dir, nil
 }
 
-// rateApart is pods bound per second by the programs of a directory, creation included.
-func (b *bench) rateApart(ctx context.Context, programs string) (float64, error) {
+// rateApart is pods bound per second by the programs of a directory, creation included, and
+// what a pod costs each of them.
+func (b *bench) rateApart(ctx context.Context, programs, profile string) (rate float64, cost string, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	u, err := b.startApart(ctx, programs)
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	client, err := u.cluster.client()
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	var alive sync.WaitGroup
 	defer alive.Wait()
 	defer cancel()
 	if err := fakeNodes(ctx, client, benchNodes, &alive); err != nil {
-		return 0, fmt.Errorf("nodes: %w", err)
+		return 0, "", fmt.Errorf("nodes: %w", err)
 	}
 	scheduler, err := u.scheduler(programs)
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	b.cleanups = append(b.cleanups, func() { _ = scheduler.End(syscall.SIGKILL, time.Minute) })
 	if _, err := client.CoreV1().ServiceAccounts("default").Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, metav1.CreateOptions{}); err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	bound := func() (bool, error) {
 		l, err := client.CoreV1().Pods("default").List(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", "").String(), Limit: 1})
 		return err == nil && len(l.Items) == 0, err
 	}
 	if _, err := client.CoreV1().Pods("default").Create(ctx, benchPod("warm"), metav1.CreateOptions{}); err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	if err := until(ctx, time.Minute, bound); err != nil {
-		return 0, fmt.Errorf("the first pod: %w", err)
+		return 0, "", fmt.Errorf("the first pod: %w", err)
+	}
+	profiled := b.profile(ctx, u.cluster, profile, 8*time.Second)
+	pids := []int{u.api.Process.Pid, u.etcd.Process.Pid, scheduler.Cmd.Process.Pid, os.Getpid()}
+	before := make([]time.Duration, len(pids))
+	for i, pid := range pids {
+		if before[i], err = cpuTime(pid); err != nil {
+			return 0, "", err
+		}
 	}
 	begin := time.Now()
 	if err := createPods(ctx, client, benchPods, func(pod *corev1.Pod) {
 		pod.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("100Mi")}
 	}); err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	if err := until(ctx, 5*time.Minute, bound); err != nil {
-		return 0, fmt.Errorf("binding: %w", err)
+		return 0, "", fmt.Errorf("binding: %w", err)
 	}
-	return benchPods / time.Since(begin).Seconds(), nil
+	rate = benchPods / time.Since(begin).Seconds()
+	var spent []any
+	for i, pid := range pids {
+		after, err := cpuTime(pid)
+		if err != nil {
+			return 0, "", err
+		}
+		spent = append(spent, (after-before[i]).Seconds()*1000/benchPods)
+	}
+	return rate, fmt.Sprintf("ms of CPU for a pod: API server %.2f, etcd %.2f, scheduler %.2f, clients %.2f", spent...), profiled()
 }
 
 // scheduler starts the one of a directory of programs. It may write as much as it likes.

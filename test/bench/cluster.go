@@ -54,8 +54,7 @@ func (b *bench) start(ctx context.Context, args ...string) (*cluster, error) {
 		return nil, err
 	}
 	c := &cluster{Machine: m, begun: time.Now()}
-	c.Process, err = harness.Start(m.Command(context.Background(), append([]string{harness.Bin("proa"), "server",
-		"--data-dir", m.Data(), "--advertise-address", m.Address, "--node-name", m.Name, "--pod-logs-dir", filepath.Join(m.Dir, "pods")}, args...)...))
+	c.Process, err = harness.Start(m.Command(context.Background(), append(m.Proa(harness.Bin("proa"), "server", "--advertise-address", m.Address), args...)...))
 	if err != nil {
 		return nil, err
 	}

@@ -49,9 +49,9 @@ func start(ctx context.Context, b *bench) ([]figure, error) {
 	}, nil
 }
 
-// idle measures memory and CPU of the one process without pods.
+// idle measures memory and CPU of the one process with its node, without pods.
 func idle(ctx context.Context, b *bench) ([]figure, error) {
-	c, err := b.start(ctx, "--no-node")
+	c, err := b.start(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -71,6 +71,10 @@ func idle(ctx context.Context, b *bench) ([]figure, error) {
 	if err != nil {
 		return nil, err
 	}
+	files, err := statm(c.Cmd.Process.Pid, 2)
+	if err != nil {
+		return nil, err
+	}
 	if err := profiled(); err != nil {
 		return nil, err
 	}
@@ -83,7 +87,7 @@ func idle(ctx context.Context, b *bench) ([]figure, error) {
 		return nil, err
 	}
 	return []figure{
-		{"idle RSS of the one process", "MB", "≤ 220 MB", float64(rss) / 1e6, fmt.Sprintf("0 pods, no containerd; %.0f goroutines", goroutines)},
+		{"idle RSS of the one process", "MB", "≤ 220 MB", float64(rss) / 1e6, fmt.Sprintf("with a node, 0 pods, containerd not counted; %.0f MB anonymous, %.0f goroutines", float64(rss-files)/1e6, goroutines)},
 		{"idle CPU", "% of a core", "≤ 3%", 100 * (after - before).Seconds() / window.Seconds(), fmt.Sprintf("over %s", window)},
 	}, nil
 }
@@ -102,12 +106,15 @@ func cpuTime(pid int) (time.Duration, error) {
 	return time.Duration(user+system) * 10 * time.Millisecond, nil // USER_HZ is 100
 }
 
-func rssBytes(pid int) (int64, error) {
+func rssBytes(pid int) (int64, error) { return statm(pid, 1) }
+
+// statm is a column of that file in bytes: 1 is what is resident, 2 what of that files have.
+func statm(pid, column int) (int64, error) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", pid))
 	if err != nil {
 		return 0, err
 	}
-	pages, err := strconv.ParseInt(strings.Fields(string(b))[1], 10, 64)
+	pages, err := strconv.ParseInt(strings.Fields(string(b))[column], 10, 64)
 	return pages * int64(os.Getpagesize()), err
 }
 

@@ -1,7 +1,7 @@
 # The images that the conformance tests ask for, under the names and tags of
 # test/utils/image/manifest.go in the k8s.io/kubernetes module. No registry is
 # asked: programs are built here or come from Debian's packages.
-CONFORMANCE_IMAGES := agnhost agnhost-prev kitten nautilus busybox nonroot nginx nginx-new nonewprivs pause sample-apiserver etcd
+CONFORMANCE_IMAGES := agnhost agnhost-prev kitten nautilus busybox nonroot nginx nginx-new nonewprivs pause sample-apiserver etcd resource-consumer
 
 CONF     := bin/conformance
 CONF_IMG := bin/images/conformance
@@ -19,6 +19,10 @@ $(CONF)/programs/sample-apiserver: test/conformance/go.mod
 	@echo "  build  sample-apiserver (upstream)"
 	@$(conformance-build) -ldflags "-s -w" -o $(CURDIR)/$@ k8s.io/sample-apiserver
 
+$(CONF)/programs/resource-consumer: test/conformance/go.mod
+	@echo "  build  resource-consumer (upstream)"
+	@$(conformance-build) -ldflags "-s -w" -o $(CURDIR)/$(@D)/ k8s.io/kubernetes/test/images/resource-consumer/...
+
 $(CONF)/programs/nonewprivs: $(CONF_SRC)/nonewprivs/main.go
 	@$(conformance-build) -ldflags "-s -w" -o $(CURDIR)/$@ ./images/nonewprivs
 	@chmod u+s $@
@@ -33,6 +37,7 @@ $(CONF)/roots/%.done:
 	@hack/debroot.sh $(CONF)/debs $(CONF)/roots/$* $(packages-$*)
 	@touch $@
 packages-tools := bind9-dnsutils curl netcat-openbsd iproute2 bash libc-bin
+packages-stress := stress libc-bin
 packages-nginx := nginx libc-bin
 
 # --- images
@@ -88,6 +93,10 @@ $(CONF_IMG)/pause.tar: bin/pause
 $(CONF_IMG)/sample-apiserver.tar: REFS := $(E2E_REPO)/sample-apiserver:1.29.2
 $(CONF_IMG)/sample-apiserver.tar: $(CONF)/programs/sample-apiserver
 	$(conformance-image) -entrypoint /sample-apiserver dir:1777=/tmp $<=/sample-apiserver
+
+$(CONF_IMG)/resource-consumer.tar: REFS := $(E2E_REPO)/resource-consumer:1.14
+$(CONF_IMG)/resource-consumer.tar: $(CONF)/programs/resource-consumer $(CONF)/roots/stress.done
+	$(conformance-image) $(CONF_PATH) -entrypoint /consumer tree:$(CONF)/roots/stress=/ $<=/consumer $(<D)/consume-cpu=/consume-cpu/consume-cpu
 
 $(CONF_IMG)/etcd.tar: REFS := registry.k8s.io/etcd:3.6.8-0
 $(CONF_IMG)/etcd.tar: bin/tools/etcd

@@ -2,8 +2,9 @@
 // nodes that it starts for them, each in a network namespace of its own, and
 // removes afterwards. `make conformance` builds what it needs and calls it.
 //
-// In the output folder it leaves junit.xml, the suite's log e2e.log and
-// table.md, the results by area. With -report it makes the table from junit
+// In the output folder it leaves junit.xml, the suite's log e2e.log, those of the
+// cluster, and table.md, the results by area.
+// With -report it makes the table from junit
 // files of earlier runs, where a later file's result replaces an earlier one's.
 package main
 
@@ -25,6 +26,7 @@ type options struct {
 	label       string
 	procs       int
 	clusterOnly bool
+	upstream    []string // programs of the control plane
 }
 
 func main() {
@@ -37,6 +39,10 @@ func main() {
 	flag.StringVar(&o.label, "label-filter", "Conformance", "ginkgo's label filter")
 	flag.IntVar(&o.procs, "procs", 4, "how many tests run at a time; serial ones run alone, after the others")
 	flag.BoolVar(&o.clusterOnly, "cluster-only", false, "start the cluster, print how to reach it, remove it at an interrupt")
+	flag.Func("upstream", "programs of upstream's that take the place of proa's, such as kube-scheduler,kube-controller-manager; `make upstream` builds them", func(list string) (err error) {
+		o.upstream, err = upstreamParts(list)
+		return err
+	})
 	flag.BoolVar(&report, "report", false, "print the table for the junit files named as arguments")
 	flag.BoolVar(&serve, "serve-images", false, "serve the images as a registry; the runner calls itself so, on the switch")
 	flag.Parse()
@@ -83,7 +89,7 @@ func run(ctx context.Context, o options) (err error) {
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
 		return err
 	}
-	c, err := startCluster(ctx, o.bin)
+	c, err := startCluster(ctx, o)
 	defer func() { err = errors.Join(err, c.remove()) }()
 	if err != nil {
 		return err

@@ -24,7 +24,8 @@ const (
 )
 
 // readJUnit reads a report of ginkgo's, which lists all tests of the suite,
-// those filtered out as skipped without a reason.
+// those filtered out as skipped without a reason. The results are those of all
+// conformance tests or, where none was asked for, of the tests that were.
 func readJUnit(file string) (results, error) {
 	content, err := os.ReadFile(file)
 	if err != nil {
@@ -44,13 +45,18 @@ func readJUnit(file string) (results, error) {
 	if err := xml.Unmarshal(content, &report); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	r := results{}
+	conformance, others, tried := results{}, results{}, false
 	for _, suite := range report.Suites {
 		for _, c := range suite.Cases {
-			if !strings.Contains(c.Name, "[Conformance]") {
+			name, test := strings.CutPrefix(c.Name, "[It] ")
+			if !test {
 				continue
 			}
-			name, _, _ := strings.Cut(strings.TrimPrefix(c.Name, "[It] "), " [Conformance]")
+			name, _, labelled := strings.Cut(name, " [Conformance]")
+			r := others
+			if labelled {
+				r = conformance
+			}
 			switch c.Status {
 			case "passed":
 				r[name] = passed
@@ -62,9 +68,14 @@ func readJUnit(file string) (results, error) {
 			default: // failed, timedout, panicked, interrupted, aborted
 				r[name] = failed
 			}
+			tried = tried || labelled && r[name] != unchecked
 		}
 	}
-	return r, nil
+	if tried {
+		return conformance, nil
+	}
+	maps.DeleteFunc(others, func(_ string, o outcome) bool { return o == unchecked })
+	return others, nil
 }
 
 // merge takes over the outcomes of a later run.

@@ -42,6 +42,18 @@ Failed:
 	}
 }
 
+func TestRunOfOtherTests(t *testing.T) {
+	got := read(t, "others.xml", `<testsuites><testsuite>
+<testcase name="[SynchronizedBeforeSuite]" status="passed"></testcase>
+<testcase name="[It] [sig-cli] Kubectl logs [Conformance]" status="skipped"><skipped message="skipped"></skipped></testcase>
+<testcase name="[It] [sig-cli] Kubectl top" status="skipped"><skipped message="skipped"></skipped></testcase>
+<testcase name="[It] [sig-apps] Job [Slow]" status="failed"></testcase>
+</testsuite></testsuites>`)
+	if len(got) != 1 || got["[sig-apps] Job [Slow]"] != failed {
+		t.Errorf("got %v, want the one test that ran", got)
+	}
+}
+
 func TestNotAReport(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "junit.xml")
 	if err := os.WriteFile(file, []byte("<testsuites"), 0o644); err != nil {

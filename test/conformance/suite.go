@@ -30,7 +30,7 @@ func runSuite(ctx context.Context, o options, c *cluster) error {
 	}
 	args = append(args, filepath.Join(o.bin, "conformance", "e2e.test"), "--",
 		"--provider=skeleton", "--kubeconfig="+c.kubeconfig(), "--kubectl-path="+filepath.Join(o.bin, "tools", "kubectl"),
-		"--num-nodes="+strconv.Itoa(len(c.machines)), "--disable-log-dump")
+		"--num-nodes="+strconv.Itoa(nodes), "--disable-log-dump")
 	cmd := c.server.Command(ctx, args...)
 	cmd.Dir = o.out
 	// ginkgo compares its version with that of the go.mod it stands in: there is

@@ -35,9 +35,7 @@ func (m *Machine) StartServer(args ...string) *Proa {
 // startWith is StartServer with another proa.
 func (m *Machine) startWith(program string, args ...string) *Proa {
 	m.t.Helper()
-	base := []string{program, "server", "--data-dir", m.Data(), "--advertise-address", m.Address,
-		"--node-name", m.Name, "--pod-logs-dir", filepath.Join(m.Dir, "pods"), "--eviction-hard=nodefs.available<1%,imagefs.available<1%"}
-	return m.start(append(base, args...))
+	return m.start(append(m.Proa(program, "server", "--advertise-address", m.Address), args...))
 }
 
 // StartAgent runs `proa agent` on the machine, joined to the server.
@@ -48,8 +46,7 @@ func (m *Machine) StartAgent(server *Proa, args ...string) *Proa {
 
 // agent is the command line of an agent that joins with the token in a file.
 func (m *Machine) agent(server *Proa, tokenFile string) []string {
-	return []string{bin("proa"), "agent", "--data-dir", m.Data(), "--server", "https://" + server.Address + ":6443",
-		"--token-file", tokenFile, "--node-name", m.Name, "--pod-logs-dir", filepath.Join(m.Dir, "pods"), "--eviction-hard=nodefs.available<1%,imagefs.available<1%"}
+	return m.Proa(bin("proa"), "agent", "--server", "https://"+server.Address+":6443", "--token-file", tokenFile)
 }
 
 func (m *Machine) start(args []string) *Proa {
@@ -179,7 +176,7 @@ func complaints(path string, lines int) string {
 	}
 	var all []string
 	for _, l := range strings.Split(string(b), "\n") {
-		if strings.HasPrefix(l, "E") || strings.HasPrefix(l, "W") || strings.HasPrefix(l, "F") {
+		if strings.HasPrefix(l, "E") || strings.HasPrefix(l, "W") && !strings.Contains(l, "Mutation detector is enabled") || strings.HasPrefix(l, "F") {
 			all = append(all, l)
 		}
 	}

@@ -118,14 +118,7 @@ func (m *Machine) write(name, text string) string {
 // kubeconfig of a user whose certificate is in the data directory's pki.
 func (m *Machine) kubeconfig(user string) string {
 	m.t.Helper()
-	pki := func(name string) string { return filepath.Join(m.Data(), "pki", name) }
-	return m.write(user+".kubeconfig", fmt.Sprintf(`apiVersion: v1
-kind: Config
-clusters: [{name: c, cluster: {server: "https://%s:6443", certificate-authority: %s}}]
-users: [{name: u, user: {client-certificate: %s, client-key: %s}}]
-contexts: [{name: c, context: {cluster: c, user: u}}]
-current-context: c
-`, m.Address, pki("ca.crt"), pki(user+".crt"), pki(user+".key")))
+	return m.write(user+".kubeconfig", m.Kubeconfig(user))
 }
 
 const aloneNode = `apiVersion: v1
@@ -482,7 +475,7 @@ authorization: {mode: Webhook}
 	p.alone("kubelet", "--config="+config, "--config-dir="+dropins, "--kubeconfig="+p.kubeconfig(filepath.Join("nodes", p.Name, "kubelet-client")),
 		"--root-dir="+filepath.Join(p.Dir, "kubelet"), "--hostname-override="+p.Name, "--node-ip="+p.Address,
 		"--tls-cert-file="+filepath.Join(p.Data(), "pki", server+".crt"), "--tls-private-key-file="+filepath.Join(p.Data(), "pki", server+".key"),
-		"--runtime-cgroups=/system.slice/containerd.service", "--max-pods=17")
+		"--runtime-cgroups=/system.slice/containerd.service", "--max-pods=17", harness.FullDisk)
 	m := p.Machine
 	Eventually(t, time.Minute, func() error {
 		out, err := m.get("http://127.0.0.1:10248/healthz")
