@@ -12,6 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/kubernetes"
 	"go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc"
+	"go.opentelemetry.io/otel/trace/noop"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"k8s.io/apiserver/pkg/server/egressselector"
@@ -25,6 +26,8 @@ const (
 	dialTimeout      = 20 * time.Second
 	keepaliveTime    = 30 * time.Second
 	keepaliveTimeout = 10 * time.Second
+	// window is how many bytes may be on their way from an etcd: the most that gRPC would choose.
+	window = 16 << 20
 )
 
 // dial reaches an etcd elsewhere, and returns when it has answered.
@@ -32,8 +35,12 @@ func dial(ctx context.Context, c storagebackend.TransportConfig) (*kubernetes.Cl
 	config := clientv3.Config{
 		Context: ctx, Endpoints: c.ServerList, DialTimeout: dialTimeout, DialKeepAliveTime: keepaliveTime, DialKeepAliveTimeout: keepaliveTimeout,
 		Logger: zap.NewNop(), // what fails is told to who asked
-		DialOptions: []grpc.DialOption{grpc.WithStatsHandler(otelgrpc.NewClientHandler(
-			otelgrpc.WithPropagators(tracing.Propagators()), otelgrpc.WithTracerProvider(c.TracerProvider)))},
+		// With windows that do not change, gRPC does not send a ping with each answer to measure the line.
+		DialOptions: []grpc.DialOption{grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window)},
+	}
+	if _, untraced := c.TracerProvider.(noop.TracerProvider); !untraced {
+		config.DialOptions = append(config.DialOptions, grpc.WithStatsHandler(otelgrpc.NewClientHandler(
+			otelgrpc.WithPropagators(tracing.Propagators()), otelgrpc.WithTracerProvider(c.TracerProvider))))
 	}
 	if c.CertFile != "" || c.KeyFile != "" || c.TrustedCAFile != "" {
 		tls, err := transport.TLSInfo{CertFile: c.CertFile, KeyFile: c.KeyFile, TrustedCAFile: c.TrustedCAFile}.ClientConfig()

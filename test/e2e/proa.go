@@ -84,7 +84,7 @@ func (p *Proa) Launch() {
 	p.t.Helper()
 	cmd := p.Command(context.Background(), p.args...)
 	// It panics where something changes an object of a cache, which others read.
-	cmd.Env = append(cmd.Env, "KUBE_CACHE_MUTATION_DETECTOR=true")
+	cmd.Env = append(cmd.Env, "KUBE_CACHE_MUTATION_DETECTOR=true", "KUBE_WATCHCACHE_CONSISTENCY_CHECKER=true")
 	now, err := harness.Start(cmd)
 	if err != nil {
 		p.t.Fatal(err)

@@ -11,17 +11,13 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.etcd.io/etcd/client/v3/kubernetes"
 	"k8s.io/apiserver/pkg/storage"
-	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	etcdmetrics "k8s.io/apiserver/pkg/storage/etcd3/metrics"
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/klog/v2"
 )
 
 const (
-	// pageSize is how many keys are read at once.
-	pageSize = 10000
 	// together is how many values are decoded one after the other rather than side by side.
 	together = 32
 	// retryLeast and retryMost are the pauses before the store is asked again.
@@ -183,66 +179,4 @@ func (t *table) decode(kv *mvccpb.KeyValue, deleted bool) change {
 	}
 	c.item = i
 	return c
-}
-
-// load fills a table, however long the store takes. What it reads is not older than the
-// beginning of the feed, which brings all that comes after.
-func (c *Cache) load(t *table) {
-	begun := c.o.Clock.Now()
-	for c.reach(c.ctx, 1) != nil {
-		if c.ctx.Err() != nil {
-			return
-		}
-	}
-	for delay := retryLeast; c.ctx.Err() == nil; delay = min(2*delay, retryMost) {
-		c.mu.Lock()
-		generation := c.generation
-		c.mu.Unlock()
-		rev, changes, err := c.list(t)
-		if err == nil && !t.fill(generation, rev, changes) {
-			continue
-		}
-		if err == nil {
-			cachermetrics.WatchCacheInitializations.WithLabelValues(t.resource.Group, t.resource.Resource).Inc()
-			cachermetrics.WatchCacheInitializationDuration.WithLabelValues(t.resource.Group, t.resource.Resource).Observe(c.o.Clock.Since(begun).Seconds())
-			return
-		}
-		if c.ctx.Err() == nil {
-			klog.FromContext(c.ctx).Error(err, "Cannot read a resource from the store; trying again", "resource", t.resource.GroupResource)
-			cachermetrics.WatchCacheInitializationErrors.WithLabelValues(t.resource.Group, t.resource.Resource).Inc()
-		}
-		c.sleep(delay)
-	}
-}
-
-// list reads all of a resource at one revision: a page while the one before is decoded.
-func (c *Cache) list(t *table) (uint64, []change, error) {
-	var o kubernetes.ListOptions
-	o.Limit = pageSize
-	page, err := c.o.Client.Kubernetes.List(c.ctx, t.prefix(), o)
-	if err != nil {
-		return 0, nil, err
-	}
-	o.Revision = page.Revision
-	out := make([]change, 0, page.Count)
-	for {
-		more := int64(len(page.Kvs)) < page.Count && len(page.Kvs) > 0
-		var next kubernetes.ListResponse
-		var reading sync.WaitGroup
-		if more {
-			o.Continue = string(page.Kvs[len(page.Kvs)-1].Key) + "\x00"
-			reading.Go(func() { next, err = c.o.Client.Kubernetes.List(c.ctx, t.prefix(), o) })
-		}
-		n := len(out)
-		out = append(out, make([]change, len(page.Kvs))...)
-		c.side(len(page.Kvs), func(i int) { out[n+i] = t.decode(page.Kvs[i], false) })
-		reading.Wait()
-		if err != nil {
-			return 0, nil, err
-		}
-		if !more {
-			return uint64(o.Revision), out, nil
-		}
-		page = next
-	}
 }

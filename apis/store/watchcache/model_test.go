@@ -234,7 +234,7 @@ func (w *world) gap() {
 	}
 	if w.random.IntN(2) == 0 {
 		w.forgotten = w.last()
-		if _, err := w.server.V3Client.Compact(w.t.Context(), int64(w.forgotten)); err != nil {
+		if _, err := w.server.client.Compact(w.t.Context(), int64(w.forgotten)); err != nil {
 			w.t.Fatal(err)
 		}
 	}
@@ -242,7 +242,7 @@ func (w *world) gap() {
 }
 
 // TestModel compares all that lists, watches and an informer say with a plain model, while the
-// connection to the store is cut now and then and the store forgets.
+// connection to the store is cut now and then and the store forgets, or starts again.
 func TestModel(t *testing.T) {
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -255,7 +255,10 @@ func TestModel(t *testing.T) {
 			i.begin(w.table)
 			defer i.end()
 			w.write()
-			for range 400 {
+			for step := range 400 {
+				if step%150 == 149 {
+					w.server.restart(t)
+				}
 				switch n := w.random.IntN(100); {
 				case n < 70:
 					w.write()

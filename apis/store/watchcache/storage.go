@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/cacher/consistency"
 )
 
 // Storage reads a resource from the cache, and writes it to the store.
@@ -20,7 +21,11 @@ var _ storage.Interface = (*Storage)(nil)
 
 // Storage begins to hold a resource that store keeps.
 func (c *Cache) Storage(r Resource, store storage.Interface) *Storage {
-	return &Storage{Interface: store, table: c.add(r)}
+	s := &Storage{Interface: store, table: c.add(r)}
+	if consistency.PanicOnCacheInconsistency {
+		c.tasks.Go(s.check)
+	}
+	return s
 }
 
 // Destroy ends all watches of the resource and forgets it.

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apiserver/pkg/features"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3"
-	etcdtesting "k8s.io/apiserver/pkg/storage/etcd3/testing"
 	storagetesting "k8s.io/apiserver/pkg/storage/testing"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
@@ -33,7 +32,7 @@ import (
 type rig struct {
 	*Storage
 	codec  runtime.Codec
-	server *etcdtesting.EtcdTestServer
+	server *member
 	line   line // to the store, for watches
 }
 
@@ -60,22 +59,20 @@ func attributes(o runtime.Object) (labels.Set, fields.Set, error) {
 
 func nodeName(o runtime.Object) string { return o.(*example.Pod).Spec.NodeName }
 
-// newRig configures the store as upstream's own tests of its cache do.
 func newRig(t testing.TB, change ...func(*Resource)) *rig {
 	t.Helper()
-	r := &rig{codec: exampleCodec(t)}
-	r.server, _ = etcdtesting.NewUnsecuredEtcd3TestClientServer(t)
-	r.line.Watcher = r.server.V3Client.Watcher
-	compactor := etcd3.NewCompactor(r.server.V3Client.Client, 0, clock.RealClock{}, nil)
+	return byWire.rig(t, change...)
+}
+
+// rig configures the store as upstream's own tests of its cache do.
+func (by way) rig(t testing.TB, change ...func(*Resource)) *rig {
+	t.Helper()
+	r := &rig{codec: exampleCodec(t), server: newMember(t, by)}
+	r.line.Watcher = r.server.client.Watcher
+	compactor := etcd3.NewCompactor(r.server.client.Client, 0, clock.RealClock{}, nil)
 	t.Cleanup(compactor.Stop)
 	newPod, newList := func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} }
 	pods, versioner := schema.GroupResource{Resource: "pods"}, storage.APIObjectVersioner{}
-	store, err := etcd3.New(r.server.V3Client, compactor, r.codec, newPod, newList, "/registry", "/pods/", pods,
-		identity.NewEncryptCheckTransformer(), etcd3.NewDefaultLeaseManagerConfig(), etcd3.NewDefaultDecoder(r.codec, versioner), versioner)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(store.Close)
 	resource := Resource{
 		GroupResource: pods, Root: "/registry", Prefix: "/pods/", New: newPod, NewList: newList, Codec: r.codec,
 		Transformer: identity.NewEncryptCheckTransformer(), Attributes: attributes, History: 75 * time.Second,
@@ -83,8 +80,14 @@ func newRig(t testing.TB, change ...func(*Resource)) *rig {
 	for _, f := range change {
 		f(&resource)
 	}
+	store, err := etcd3.New(r.server.client, compactor, r.codec, newPod, newList, "/registry", "/pods/", pods,
+		resource.Transformer, etcd3.NewDefaultLeaseManagerConfig(), etcd3.NewDefaultDecoder(r.codec, versioner), versioner)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(store.Close)
 	c := New(t.Context(), Options{Client: &kubernetes.Client{
-		Client: &clientv3.Client{Watcher: &r.line}, Kubernetes: r.server.V3Client.Kubernetes,
+		Client: &clientv3.Client{Watcher: &r.line, KV: r.server.client.KV}, Kubernetes: r.server.client.Kubernetes,
 	}, Clock: clock.RealClock{}})
 	t.Cleanup(c.Close)
 	r.Storage = c.Storage(resource, store)
@@ -111,9 +114,9 @@ func (r *rig) compact(ctx context.Context, t *testing.T, version string) {
 		t.Fatal(err)
 	}
 	var at int64
-	at, _, _, err = etcd3.Compact(ctx, r.server.V3Client.Client, at, int64(rev))
+	at, _, _, err = etcd3.Compact(ctx, r.server.client.Client, at, int64(rev))
 	if err != nil {
-		_, _, _, err = etcd3.Compact(ctx, r.server.V3Client.Client, at, int64(rev))
+		_, _, _, err = etcd3.Compact(ctx, r.server.client.Client, at, int64(rev))
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +133,7 @@ func (r *rig) compact(ctx context.Context, t *testing.T, version string) {
 // write makes a revision that changes no pod, which the cache hears of, too.
 func (r *rig) write(ctx context.Context, t *testing.T) int64 {
 	t.Helper()
-	answer, err := r.server.V3Client.KV.Put(ctx, "increaseRV", "ok")
+	answer, err := r.server.client.KV.Put(ctx, "increaseRV", "ok")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,8 +144,23 @@ func (r *rig) write(ctx context.Context, t *testing.T) int64 {
 }
 
 // TestStorage is upstream's own suite for a storage.Interface, all that its cache runs and
-// more. ListInconsistentContinuation asks for pages at version 0, which caches give whole.
+// more, on both ways to the store. What cannot apply to a cache, and upstream's does not run:
+//
+//   - ListInconsistentContinuation asks for pages at version 0, which caches give whole.
+//   - GuaranteedUpdateChecksStoredData has objects stored as JSON with other blanks.
+//   - ProgressNotify wants etcd's own notes of progress as bookmarks.
+//   - WatchError, WatchErrorIsBlockingFurtherEvents, WatchWithUnsafeDelete, TransformationFailure and
+//     GetListWith(out)ErrorAggregation spoil the decryption of what a cache has read already.
 func TestStorage(t *testing.T) {
+	for _, by := range []way{byCalls, byWire} {
+		t.Run(string(by), func(t *testing.T) {
+			suite(t, by)
+			transformingSuite(t, by)
+		})
+	}
+}
+
+func suite(t *testing.T, by way) {
 	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.ListFromCacheSnapshot, true)
 	calls := func(*testing.T, uint64, uint64) {}
 	for name, run := range map[string]func(context.Context, *testing.T, *rig){
@@ -175,7 +193,7 @@ func TestStorage(t *testing.T) {
 			storagetesting.RunTestPreconditionalDeleteWithOnlySuggestionPass(ctx, t, r)
 		},
 		"List": func(ctx context.Context, t *testing.T, r *rig) {
-			storagetesting.RunTestList(ctx, t, r, r.compact, true, r.server.V3Client.Kubernetes.(*storagetesting.KubernetesRecorder))
+			storagetesting.RunTestList(ctx, t, r, r.compact, true, r.server.client.Kubernetes.(*storagetesting.KubernetesRecorder))
 		},
 		"ConsistentList": func(ctx context.Context, t *testing.T, r *rig) {
 			// This cache is as new as the store, which upstream's is not.
@@ -242,12 +260,12 @@ func TestStorage(t *testing.T) {
 		"WatchListMatchSingle": func(ctx context.Context, t *testing.T, r *rig) { storagetesting.RunWatchListMatchSingle(ctx, t, r) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			run(t.Context(), t, newRig(t))
+			run(t.Context(), t, by.rig(t))
 		})
 	}
-	t.Run("NamespaceScopedList", func(t *testing.T) { storagetesting.RunTestNamespaceScopedList(t.Context(), t, newRig(t, byNode)) })
-	t.Run("NamespaceScopedWatch", func(t *testing.T) { storagetesting.RunTestNamespaceScopedWatch(t.Context(), t, newRig(t, byNode)) })
+	t.Run("NamespaceScopedList", func(t *testing.T) { storagetesting.RunTestNamespaceScopedList(t.Context(), t, by.rig(t, byNode)) })
+	t.Run("NamespaceScopedWatch", func(t *testing.T) { storagetesting.RunTestNamespaceScopedWatch(t.Context(), t, by.rig(t, byNode)) })
 	t.Run("ClusterScopedWatch", func(t *testing.T) {
-		storagetesting.RunTestClusterScopedWatch(t.Context(), t, newRig(t, byNode))
+		storagetesting.RunTestClusterScopedWatch(t.Context(), t, by.rig(t, byNode))
 	})
 }

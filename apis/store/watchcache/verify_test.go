@@ -22,3 +22,17 @@ func TestVerify(t *testing.T) {
 		t.Fatalf("what somebody has changed: %t, %v", same, err)
 	}
 }
+
+// TestChecker finds an object that the cache has lost.
+func TestChecker(t *testing.T) {
+	r := newRig(t)
+	r.put(t, "a", "1", "x")
+	rev := r.write(t.Context(), t)
+	if err := r.differs(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	r.table.apply(revision{uint64(rev), []change{{key: "/pods/a/1"}}})
+	if r.differs(t.Context()) == nil {
+		t.Fatal("the loss is not noticed")
+	}
+}
