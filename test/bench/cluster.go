@@ -40,7 +40,7 @@ type cluster struct {
 
 // start runs `proa server` on a fresh machine and waits until it is ready.
 func (b *bench) start(ctx context.Context, args ...string) (*cluster, error) {
-	network, err := harness.NewNetwork(fmt.Sprintf("pb%d", os.Getpid()), "10.98.0")
+	network, err := harness.NewNetwork(fmt.Sprintf("pb%d.%d", os.Getpid(), len(b.cleanups)), "10.98.0")
 	if err != nil {
 		return nil, err
 	}

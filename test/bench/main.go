@@ -44,6 +44,7 @@ func measurements() []measurement {
 		{"idle", idle},
 		{"writes", writes},
 		{"reads", reads},
+		{"events", events},
 		{"schedule", schedule},
 		{"apart", apart},
 		{"pods", pods},

@@ -23,12 +23,11 @@ const (
 
 // reading is what one API server takes to be read.
 type reading struct {
-	list, together     time.Duration
-	grown              int64 // bytes of memory, by lists at once
-	eventP50, eventP99 time.Duration
+	list, together time.Duration
+	grown          int64 // bytes of memory, by lists at once
 }
 
-// reads measures lists of all pods and the delivery of events, and upstream's beside them
+// reads measures lists of all pods, and upstream's beside them
 // where it has been built.
 func reads(ctx context.Context, b *bench) ([]figure, error) {
 	c, err := b.start(ctx, "--no-node")
@@ -60,19 +59,19 @@ func reads(ctx context.Context, b *bench) ([]figure, error) {
 			return nil, fmt.Errorf("upstream: %w", err)
 		}
 	}
-	row := func(name, detail string, ours, theirs time.Duration) figure {
-		ms := func(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
-		if theirs > 0 {
-			detail += "; " + ratio(ms(ours), ms(theirs), "ms")
-		}
-		return figure{name, "ms", "", ms(ours), detail}
-	}
 	return []figure{
-		row(fmt.Sprintf("list of %d pods, p50", listedPods), "protobuf, over TLS, until the last byte", ours.list, theirs.list),
-		row(fmt.Sprintf("%d such lists at once", listsTogether), fmt.Sprintf("memory grew by %d MB", ours.grown/1e6), ours.together, theirs.together),
-		row("event to a watcher, p50", fmt.Sprintf("%d events to %d watchers each, from the request", told, watchers), ours.eventP50, theirs.eventP50),
-		row("event to a watcher, p99", "", ours.eventP99, theirs.eventP99),
+		lasting(fmt.Sprintf("list of %d pods, p50", listedPods), "protobuf, over TLS, until the last byte", ours.list, theirs.list),
+		lasting(fmt.Sprintf("%d such lists at once", listsTogether), fmt.Sprintf("memory grew by %d MB", ours.grown/1e6), ours.together, theirs.together),
 	}, nil
+}
+
+// lasting is the row of a duration; theirs is upstream's, or 0.
+func lasting(name, detail string, ours, theirs time.Duration) figure {
+	ms := func(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+	if theirs > 0 {
+		detail += "; " + ratio(ms(ours), ms(theirs), "ms")
+	}
+	return figure{name, "ms", "", ms(ours), detail}
 }
 
 // fill creates the pods, which nobody schedules.
@@ -161,6 +160,5 @@ func read(ctx context.Context, c *cluster, pid int) (r reading, err error) {
 		return r, err
 	}
 	r.grown = after - before
-	r.eventP50, r.eventP99, err = delivery(ctx, c)
-	return r, err
+	return r, nil
 }

@@ -20,11 +20,47 @@ import (
 const (
 	watchers = 100
 	told     = 200 // events for each
+	// Of one round the 99th percentile is its two slowest events.
+	rounds = 9
 )
+
+// events measures their delivery, and upstream's where it has been built: by turns, so that both
+// have the same machine.
+func events(ctx context.Context, b *bench) ([]figure, error) {
+	ours, err := b.start(ctx, "--no-node")
+	if err != nil {
+		return nil, err
+	}
+	servers := []*cluster{ours}
+	if b.hasUpstream() {
+		u, err := b.startUpstream(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("upstream: %w", err)
+		}
+		servers = append(servers, u.cluster)
+	}
+	profiled := b.profile(ctx, ours, "events", 5*time.Second)
+	var p50, p99 [2][rounds]time.Duration
+	for round := range rounds {
+		for i, c := range servers {
+			if p50[i][round], p99[i][round], err = delivery(ctx, c, strconv.Itoa(round)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	middle := func(all [rounds]time.Duration) time.Duration {
+		slices.Sort(all[:])
+		return all[rounds/2]
+	}
+	return []figure{
+		lasting("event to a watcher, p50", fmt.Sprintf("%d events to %d watchers each, from the request", told, watchers), middle(p50[0]), middle(p50[1])),
+		lasting("event to a watcher, p99", fmt.Sprintf("each the median of %d rounds", rounds), middle(p99[0]), middle(p99[1])),
+	}, profiled()
+}
 
 // delivery is how long events take from the request that causes them until they arrive at each
 // of the watchers: the median and the 99th percentile.
-func delivery(ctx context.Context, c *cluster) (p50, p99 time.Duration, err error) {
+func delivery(ctx context.Context, c *cluster, round string) (p50, p99 time.Duration, err error) {
 	config, err := c.config()
 	if err != nil {
 		return 0, 0, err
@@ -33,14 +69,14 @@ func delivery(ctx context.Context, c *cluster) (p50, p99 time.Duration, err erro
 	if err != nil {
 		return 0, 0, err
 	}
-	l, err := listen(ctx, config, "/api/v1/namespaces/default/secrets?watch=true&labelSelector=bench%3Dwatch")
+	l, err := listen(ctx, config, "/api/v1/namespaces/default/secrets?watch=true&labelSelector=bench%3D"+round)
 	if err != nil {
 		return 0, 0, fmt.Errorf("watch: %w", err)
 	}
 	defer l.close()
 	sent := make([]time.Time, told)
 	for i := range told {
-		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("told-%03d", i), Labels: map[string]string{"bench": "watch"}}}
+		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("told-%03d-%s", i, round), Labels: map[string]string{"bench": round}}}
 		sent[i] = time.Now()
 		if _, err := client.CoreV1().Secrets("default").Create(ctx, s, metav1.CreateOptions{}); err != nil {
 			return 0, 0, err
