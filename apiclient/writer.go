@@ -19,6 +19,8 @@ type Target struct {
 // Writer does the writes of one user as requests do them, with the same outcome and errors,
 // but without any. Objects that are given stay the caller's; those that are returned become it.
 type Writer interface {
+	// Serves tells whether it writes a resource: custom and aggregated ones need requests.
+	Serves(schema.GroupVersionResource) bool
 	Create(context.Context, Target, runtime.Object, metav1.CreateOptions) (runtime.Object, error)
 	Update(context.Context, Target, runtime.Object, metav1.UpdateOptions) (runtime.Object, error)
 	Delete(context.Context, Target, metav1.DeleteOptions) error

@@ -184,6 +184,7 @@ func (c *Cluster) controllers(api *server.Server, id *identity.Identity, measure
 		As: func(account string) (*rest.Config, error) {
 			return api.LocalConfig(serviceaccount.MakeUsername(systemNamespace, account))
 		},
+		Writer:      api.LocalWriter,
 		ClusterCIDR: joined(c.config.ClusterCIDRs), ServiceCIDR: joined(c.config.ServiceCIDRs), AllocateNodeCIDRs: true,
 		ControlPlaneNode: c.config.nodeName(),
 		// By it pods verify the API server and, as metrics-server does, node agents.

@@ -31,6 +31,7 @@ func ways(t testing.TB, c *clustertest.Cluster, name string) (wire, direct kuber
 	}
 	config = apiclient.Unlimited(config)
 	config.UserAgent = "tester"
+	config.AcceptContentTypes += ";q=0.9" // no plain request: it is for the library's handlers
 	if wire, err = kubernetes.NewForConfig(config); err != nil {
 		t.Fatal(err)
 	}

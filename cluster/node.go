@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"proa.dev/proa/apiclient"
 	"proa.dev/proa/component"
 	"proa.dev/proa/nodeagent"
 	"proa.dev/proa/nodeagent/dns"
@@ -43,6 +44,8 @@ type ways struct {
 	// as the network must, too. dns may keep the cluster DNS Service; nil where another
 	// machine serves names.
 	node, proxy, dns func() *rest.Config
+	// writer is the node agent without requests; nil where the API server is elsewhere.
+	writer apiclient.Writer
 	// informers are those that others in this process have; nil where each has its own.
 	informers informers.SharedInformerFactory
 	// serving finds the agent's serving certificate at each connection.
@@ -114,7 +117,7 @@ func (m *machine) agent(to ways, metrics *prometheus.Registry) (*nodeagent.Agent
 	o.Problems = func(lines []string) { m.problems("node config", lines) }
 	o.StaticPods.Problems = func(lines []string) { m.problems("static pods", lines) }
 	o.NodeCredentials, o.Registries = image.NodeCredentials{layout.Credentials()}, registries.Hosts{Dir: layout.Registries}
-	o.Informers = to.informers
+	o.Informers, o.Writer = to.informers, to.writer
 	o.ClusterDNS, o.GetCertificate, o.ClientCA, o.Registerer, o.Clock = DNSAddresses(m.serviceCIDRs), to.serving, to.clientCA, metrics, m.clock
 	if m.Storage != nil {
 		var err error

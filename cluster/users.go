@@ -8,6 +8,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"proa.dev/proa/controllers"
+	"proa.dev/proa/nodeagent"
 	"proa.dev/proa/nodeidentity"
 )
 
@@ -56,5 +57,6 @@ func (p *controlPlane) ways(node string) (ways, error) {
 		return func() *rest.Config { return rest.CopyConfig(config) }
 	}
 	w := ways{node: as(nodeidentity.AgentUser + node), proxy: as(user.KubeProxy), dns: as(dnsUser)}
+	w.writer = p.api.LocalWriter(nodeidentity.AgentUser+node, nodeagent.Manager)
 	return w, errors.Join(errs...)
 }

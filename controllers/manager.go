@@ -11,7 +11,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -50,6 +53,9 @@ type Options struct {
 	// in kube-system; nil makes every controller act as Config's user. The cache and
 	// the events are Config's in any case.
 	As func(account string) (*rest.Config, error)
+	// Writer, if given, returns what writes as a user without requests, or nil: it is for events,
+	// and for deletions by metadata, such as the garbage collector's.
+	Writer func(user, manager string) apiclient.Writer
 	// Informer returns an informer of all objects of a kind that reads them where they are in
 	// this process, or nil if they are not; nil reads all with Config.
 	Informer InformerFunc
@@ -204,10 +210,11 @@ func (c *Controllers) Run(ctx context.Context) error {
 		return nil // stopped before the API server answered
 	}
 
+	sink := apiclient.Direct(c.kube, c.writer(user.KubeControllerManager))
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	defer broadcaster.Shutdown()
-	broadcaster.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: c.kube.CoreV1().Events("")})
-	eventsBroadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: c.kube.EventsV1()})
+	broadcaster.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: sink.CoreV1().Events("")})
+	eventsBroadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: sink.EventsV1()})
 	defer eventsBroadcaster.Shutdown()
 	if err := eventsBroadcaster.StartRecordingToSinkWithContext(ctx); err != nil {
 		return fmt.Errorf("controllers: event sink: %w", err)
@@ -269,7 +276,19 @@ func (c *Controllers) as(controller string, env *control.Env) (*control.Env, err
 	if err != nil {
 		return nil, err
 	}
-	return env.As(ours(config))
+	own, err := env.As(ours(config))
+	if err != nil {
+		return nil, err
+	}
+	own.Metadata = apiclient.DirectMetadata(own.Metadata, c.writer(serviceaccount.MakeUsername(metav1.NamespaceSystem, account)))
+	return own, nil
+}
+
+func (c *Controllers) writer(as string) apiclient.Writer {
+	if c.opts.Writer == nil {
+		return nil
+	}
+	return c.opts.Writer(as, userAgent)
 }
 
 // ours is the configuration for a client of ours.

@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/cpuset"
 
+	"proa.dev/proa/apiclient"
 	"proa.dev/proa/deaths"
 	"proa.dev/proa/nodeagent/cgroup"
 	"proa.dev/proa/nodeagent/cri"
@@ -58,6 +59,8 @@ type Options struct {
 	Config *rest.Config
 	// Client replaces the client made from Config; for tests.
 	Client kubernetes.Interface
+	// Writer, if given, does the frequent writes without requests, unless Pace limits them.
+	Writer apiclient.Writer
 	// Informers, if given, are used for Services, and shared with others.
 	Informers informers.SharedInformerFactory
 	// ContentType is what requests to the API are written in, protobuf where neither it nor

@@ -8,6 +8,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"proa.dev/proa/apiclient"
 	"proa.dev/proa/nodeagent/runtimehealth"
 )
 
@@ -36,6 +37,9 @@ func (p Pace) interval() time.Duration {
 	return min(p.Sync, runtimehealth.RelistInterval)
 }
 
+// Manager is whom managed fields name for what the agent writes.
+const Manager = "kubelet"
+
 // clients are the agent's to the API.
 type clients struct {
 	// client is for all requests without a client of their own, heartbeats for what says
@@ -48,7 +52,7 @@ func newClients(o Options) (clients, error) {
 		return clients{o.Client, o.Client, o.Client}, nil
 	}
 	config := rest.CopyConfig(o.Config)
-	config.UserAgent = "kubelet/" + KubeletVersion
+	config.UserAgent = Manager + "/" + KubeletVersion
 	if o.ContentType != "" {
 		config.ContentType, config.AcceptContentTypes = o.ContentType, ""
 	}
@@ -69,10 +73,12 @@ func newClients(o Options) (clients, error) {
 		}
 		config := rest.CopyConfig(config)
 		config.QPS = -1
+		writer := o.Writer
 		if c.rate.QPS > 0 {
-			config.QPS, config.Burst = float32(c.rate.QPS), c.rate.Burst
+			config.QPS, config.Burst, writer = float32(c.rate.QPS), c.rate.Burst, nil
 		}
 		*c.client, err = kubernetes.NewForConfigAndClient(config, connections)
+		*c.client = apiclient.Direct(*c.client, writer)
 	}
 	return out, err
 }

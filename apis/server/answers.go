@@ -63,16 +63,16 @@ type answer struct {
 // ServeHTTP implements http.Handler, after authorization.
 func (a *answers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	info, ok := request.RequestInfoFrom(r.Context())
-	if !ok || info.Verb != "list" || info.Subresource != "" || r.Method != http.MethodGet {
+	if !ok || info.Subresource != "" || r.Method != http.MethodGet {
 		a.next.ServeHTTP(w, r)
 		return
 	}
 	kind := a.kinds[schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}]
-	if kind != nil && onThisMachine(r) { // to compress a list takes longer than to copy it
+	if kind != nil && onThisMachine(r) { // to compress a list or an event takes longer than to copy it
 		r.Header.Del("Accept-Encoding")
 	}
 	version, whole := wholeList(r.URL.Query())
-	if kind == nil || !whole {
+	if kind == nil || info.Verb != "list" || !whole {
 		a.next.ServeHTTP(w, r)
 		return
 	}

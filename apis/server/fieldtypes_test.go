@@ -33,17 +33,7 @@ func TestFieldTypes(t *testing.T) {
 	}
 	c := genericapiserver.NewConfig(codecs)
 	setOpenAPI(c, openapinamer.NewDefinitionNamer(external, extensionsScheme(), aggregatorScheme()))
-	var kinds []kind.Description
-	for _, k := range apis.Kinds() {
-		d := k.Description()
-		if !d.Stored || preview(d.GVK.Version) {
-			continue
-		}
-		// Those of another version are kept as objects of the first, as which they are compared.
-		if own, _, err := scheme.ObjectKinds(d.New()); err == nil && slices.Contains(own, d.GVK) {
-			kinds = append(kinds, d)
-		}
-	}
+	kinds := comparedKinds(scheme)
 	ours, err := stableFieldTypes()
 	if err != nil {
 		t.Fatal(err)
@@ -98,6 +88,21 @@ func TestFieldTypes(t *testing.T) {
 			}
 		})
 	}
+}
+
+// comparedKinds are the stable ones that are stored.
+func comparedKinds(scheme *runtime.Scheme) (kinds []kind.Description) {
+	for _, k := range apis.Kinds() {
+		d := k.Description()
+		if !d.Stored || preview(d.GVK.Version) {
+			continue
+		}
+		// Those of another version are kept as objects of the first, as which they are compared.
+		if own, _, err := scheme.ObjectKinds(d.New()); err == nil && slices.Contains(own, d.GVK) {
+			kinds = append(kinds, d)
+		}
+	}
+	return kinds
 }
 
 // fieldsOf are an object's managed fields without their times.

@@ -69,7 +69,7 @@ func recommended(shared genericapiserver.Config, shareInformers informers.Shared
 
 // applySecurity puts authentication, authorization and admission into the config.
 func applySecurity(c *genericapiserver.Config, s *Security) {
-	c.Authentication.Authenticator = s.Authenticator
+	c.Authentication.Authenticator = withStack(s.Authenticator)
 	c.Authentication.APIAudiences = s.Audiences
 	c.Authentication.RequestHeaderConfig = s.RequestHeaders
 	c.Authorization.Authorizer = s.Authorizer

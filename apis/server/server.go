@@ -199,9 +199,13 @@ func (s *Server) newKinds(c *genericapiserver.Config, o Options, scheme *runtime
 	if o.Deaths != nil {
 		deps.Deaths = newWitness(o.Deaths, &owners{deps.StoreOf}, o.Clock)
 	}
-	operations := direct.New(c.Authorization.Authorizer, c.AdmissionControl, s.transport.serving)
+	operations := direct.New(c.Authorization.Authorizer, c.AdmissionControl, s.transport.serving, o.Clock)
 	if c.AuditBackend == nil { // what is recorded are requests
 		s.direct = operations
+		if o.Settings.Traces.ConfigFile == "" { // spans are those of the library's handlers
+			// Behind the aggregator, which has the filters, and may lead a group elsewhere.
+			server.Handler.Director = operations.Handler(server.Handler.Director, codecs, c.MaxRequestBodyBytes)
+		}
 	}
 	if err := installKinds(server, c, enabledKinds(kind.All(o.Groups), c.MergedResourceConfig), deps, stores, codecs, operations); err != nil {
 		return nil, err

@@ -90,7 +90,7 @@ func TestAPI(t *testing.T) {
 		{"conflicts and preconditions", apiConflicts}, {"methods and media types", apiMedia}, {"selectors", apiSelectors},
 		{"chunks", apiChunks}, {"resource versions", apiResourceVersions}, {"watch", apiWatch}, {"tables and metadata", apiTables},
 		{"discovery and schemas", apiDiscovery}, {"dry run and generated names", apiDryRun}, {"delete collection", apiDeleteCollection},
-		{"server-side apply", apiApply}, {"anonymous", apiAnonymous}, {"authorization and impersonation", apiRBAC},
+		{"plain writes", apiPlainWrites}, {"server-side apply", apiApply}, {"anonymous", apiAnonymous}, {"authorization and impersonation", apiRBAC},
 		{"tokens", apiTokens}, {"bootstrap token", apiBootstrap}, {"subresources", apiSubresources}, {"defaults of kinds", apiDefaults},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.run(t, s, s.admin(t)) })

@@ -2,6 +2,9 @@
 // through the same authorization, admission, field managers and storages as the library's
 // handlers (k8s.io/apiserver/pkg/endpoints/handlers), which it follows step by step, but
 // without HTTP, encoding, or a place in the queues of priority and fairness.
+//
+// Requests that ask for no more than that take the same way, once the filters of the server
+// have let them through (handler.go).
 package direct
 
 import (
@@ -18,12 +21,13 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
-	"k8s.io/apiserver/pkg/endpoints/handlers/fieldmanager"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
 
 	"proa.dev/proa/apiclient"
+	"proa.dev/proa/apis/server/fieldcache"
 )
 
 // timeout is how long an operation may take, as a request.
@@ -33,6 +37,7 @@ const timeout = 34 * time.Second
 type Operations struct {
 	authorizer authorizer.Authorizer
 	admission  admission.Interface
+	fields     *fieldcache.Cache
 	scopes     map[place]*scope
 	// ready is closed when the server may be asked.
 	ready <-chan struct{}
@@ -45,13 +50,18 @@ type place struct {
 }
 
 // New has no resources yet.
-func New(a authorizer.Authorizer, admit admission.Interface, ready <-chan struct{}) *Operations {
-	return &Operations{a, fieldmanager.NewManagedFieldsValidatingAdmissionController(admit), map[place]*scope{}, ready}
+func New(a authorizer.Authorizer, admit admission.Interface, ready <-chan struct{}, c clock.PassiveClock) *Operations {
+	return &Operations{a, admit, fieldcache.New(c), map[place]*scope{}, ready}
 }
 
 // Writer writes as a user; manager is whom managed fields name where options do not.
 func (o *Operations) Writer(as user.Info, manager string) apiclient.Writer {
 	return &writer{Operations: o, user: as, manager: manager}
+}
+
+// Serves implements apiclient.Writer. Namespaces are in themselves, which only requests know.
+func (o *Operations) Serves(r schema.GroupVersionResource) bool {
+	return o.scopes[place{r, ""}] != nil && r.Resource != "namespaces"
 }
 
 type writer struct {
@@ -117,11 +127,4 @@ func (w *writer) told(ctx context.Context, err error) error {
 // operation are the attributes that admission gets.
 func (w *writer) operation(s *scope, t apiclient.Target, o admission.Operation, now, old, options runtime.Object, dry []string) admission.Attributes {
 	return admission.NewAttributesRecord(now, old, s.kind, t.Namespace, t.Name, t.GroupVersionResource, t.Subresource, o, options, len(dry) > 0, w.user)
-}
-
-func manager(named, otherwise string) string {
-	if named != "" {
-		return named
-	}
-	return otherwise
 }

@@ -3,11 +3,8 @@ package direct
 import (
 	"fmt"
 	"path"
-	"reflect"
-	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -18,6 +15,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"proa.dev/proa/apiclient"
+	"proa.dev/proa/apis/server/fieldcache"
 )
 
 // scope is what operations on a resource or subresource need.
@@ -27,8 +25,10 @@ type scope struct {
 	storage rest.Storage
 	kind    schema.GroupVersionKind
 	hub     schema.GroupVersion
-	fields  *managedfields.FieldManager
+	fields  *fieldcache.Manager
 	prefix  string // "api" or "apis"
+	// deprecated tells that the kind is so in some version of Kubernetes.
+	deprecated bool
 }
 
 // Add adds the storage of a resource, or, after a slash, of a subresource, of a served version.
@@ -51,10 +51,16 @@ func (o *Operations) Add(gv schema.GroupVersion, name string, storage rest.Stora
 	} else if r, ok := storage.(rest.ResetFieldsFilterStrategy); ok {
 		reset = r.GetResetFieldsFilter()
 	}
-	s.fields, err = managedfields.NewDefaultFieldManager(types, runtime.UnsafeObjectConvertor(scheme), scheme, scheme, kind, s.hub, subresource, reset)
+	library, err := managedfields.NewDefaultFieldManager(types, runtime.UnsafeObjectConvertor(scheme), scheme, scheme, kind, s.hub, subresource, reset)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	s.fields = o.fields.Manager(library, kind, scheme, types)
+	sample, err := scheme.New(kind)
+	if err != nil {
+		return err
+	}
+	_, s.deprecated = sample.(interface{ APILifecycleDeprecated() (major, minor int) })
 	o.scopes[place{gv.WithResource(resource), subresource}] = s
 	return nil
 }
@@ -78,44 +84,23 @@ func parts(t apiclient.Target) (out []string) {
 
 // take makes what a caller gives what a decoder would: a copy, with defaults, in the form in
 // which the server works.
-func (s *scope) take(t apiclient.Target, o runtime.Object) (runtime.Object, metav1.Object, error) {
+func (s *scope) take(o runtime.Object) (runtime.Object, error) {
 	own := o.DeepCopyObject()
 	s.scheme.Default(own)
-	hub, err := s.scheme.UnsafeConvertToVersion(own, s.hub)
-	if err != nil {
-		return nil, nil, err
-	}
-	m, err := meta.Accessor(hub)
-	if err != nil {
-		return nil, nil, err
-	}
-	unique(m)
-	return hub, m, rest.EnsureObjectNamespaceMatchesRequestNamespace(rest.ExpectedNamespaceForResource(t.Namespace, t.GroupVersionResource), m)
+	return s.scheme.UnsafeConvertToVersion(own, s.hub)
 }
 
 // give makes a result what a client would have decoded, without a kind.
 func (s *scope) give(o runtime.Object) (runtime.Object, error) {
+	if _, ok := o.(*metav1.Status); ok {
+		return o, nil
+	}
 	out, err := s.scheme.UnsafeConvertToVersion(o, s.kind.GroupVersion())
 	if err != nil {
 		return nil, err
 	}
 	out.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	return out, nil
-}
-
-// unique leaves out owners that are there twice.
-func unique(m metav1.Object) {
-	owners := m.GetOwnerReferences()
-	if len(owners) < 2 {
-		return
-	}
-	var out []metav1.OwnerReference
-	for _, o := range owners {
-		if !slices.ContainsFunc(out, func(other metav1.OwnerReference) bool { return reflect.DeepEqual(o, other) }) {
-			out = append(out, o)
-		}
-	}
-	m.SetOwnerReferences(out)
 }
 
 // interfaces implement admission.ObjectInterfaces.

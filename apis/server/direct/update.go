@@ -1,6 +1,7 @@
 package direct
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -22,57 +23,11 @@ import (
 // Update implements apiclient.Writer.
 func (w *writer) Update(ctx context.Context, t apiclient.Target, given runtime.Object, options metav1.UpdateOptions) (out runtime.Object, err error) {
 	err = w.do(ctx, "update", t, func(ctx context.Context, s *scope) error {
-		if errs := validation.ValidateUpdateOptions(&options); len(errs) > 0 {
-			return apierrors.NewInvalid(metav1.SchemeGroupVersion.WithKind("UpdateOptions").GroupKind(), "", errs)
-		}
-		options.SetGroupVersionKind(metav1.SchemeGroupVersion.WithKind("UpdateOptions"))
-		storage, ok := s.storage.(rest.Updater)
-		if !ok {
-			return apierrors.NewGenericServerResponse(http.StatusMethodNotAllowed, "update", t.GroupResource(), t.Name, "", 0, true)
-		}
-		o, m, err := s.take(t, given)
+		o, err := s.take(given)
 		if err != nil {
 			return err
 		}
-		if m.GetName() != t.Name {
-			return apierrors.NewBadRequest(fmt.Sprintf("the name of the object (%s) does not match the name on the URL (%s)", m.GetName(), t.Name))
-		}
-		creating := &metav1.CreateOptions{DryRun: options.DryRun, FieldManager: options.FieldManager, FieldValidation: options.FieldValidation}
-		creating.SetGroupVersionKind(metav1.SchemeGroupVersion.WithKind("CreateOptions"))
-		noted := true // managed fields are
-		change := func(ctx context.Context, now, live runtime.Object) (runtime.Object, error) {
-			if noted {
-				now = s.fields.UpdateNoErrors(live, now, manager(options.FieldManager, w.manager))
-			}
-			before, err := meta.Accessor(live)
-			if err != nil {
-				return nil, err
-			}
-			about := w.operation(s, t, admission.Update, now, live, &options, options.DryRun)
-			if before.GetUID() == "" {
-				about = w.operation(s, t, admission.Create, now, nil, creating, options.DryRun)
-			}
-			if err := w.admit(ctx, s, about); err != nil {
-				return nil, err
-			}
-			if m, err := meta.Accessor(now); err == nil {
-				unique(m)
-			}
-			return now, nil
-		}
-		update := func() (runtime.Object, error) {
-			result, _, err := storage.Update(ctx, t.Name, rest.DefaultUpdatedObjectInfo(o, change),
-				w.mayCreate(s, t, rest.AdmissionToValidateObjectFunc(w.admission, w.operation(s, t, admission.Create, nil, nil, creating, options.DryRun), s)),
-				rest.AdmissionToValidateObjectUpdateFunc(w.admission, w.operation(s, t, admission.Update, nil, nil, &options, options.DryRun), s),
-				false, &options)
-			return result, err
-		}
-		result, err := update()
-		if tooLarge(err) {
-			m.SetManagedFields(nil)
-			noted = false
-			result, err = update()
-		}
+		result, _, err := w.update(ctx, s, t, o, options)
 		if err != nil {
 			return err
 		}
@@ -80,6 +35,54 @@ func (w *writer) Update(ctx context.Context, t apiclient.Target, given runtime.O
 		return err
 	})
 	return out, err
+}
+
+// update stores an object that is its own, for who may do it.
+func (w *writer) update(ctx context.Context, s *scope, t apiclient.Target, o runtime.Object, options metav1.UpdateOptions) (result runtime.Object, created bool, err error) {
+	if errs := validation.ValidateUpdateOptions(&options); len(errs) > 0 {
+		return nil, false, apierrors.NewInvalid(metav1.SchemeGroupVersion.WithKind("UpdateOptions").GroupKind(), "", errs)
+	}
+	options.SetGroupVersionKind(metav1.SchemeGroupVersion.WithKind("UpdateOptions"))
+	storage, ok := s.storage.(rest.Updater)
+	if !ok {
+		return nil, false, apierrors.NewGenericServerResponse(http.StatusMethodNotAllowed, "update", t.GroupResource(), t.Name, "", 0, true)
+	}
+	m, err := placed(ctx, t, o)
+	if err != nil {
+		return nil, false, err
+	}
+	if m.GetName() != t.Name {
+		return nil, false, apierrors.NewBadRequest(fmt.Sprintf("the name of the object (%s) does not match the name on the URL (%s)", m.GetName(), t.Name))
+	}
+	creating := &metav1.CreateOptions{DryRun: options.DryRun, FieldManager: options.FieldManager, FieldValidation: options.FieldValidation}
+	creating.SetGroupVersionKind(metav1.SchemeGroupVersion.WithKind("CreateOptions"))
+	noted := true // managed fields are
+	change := func(ctx context.Context, now, live runtime.Object) (runtime.Object, error) {
+		if noted {
+			now = s.fields.Update(live, now, cmp.Or(options.FieldManager, w.manager))
+		}
+		before, err := meta.Accessor(live)
+		if err != nil {
+			return nil, err
+		}
+		about := w.operation(s, t, admission.Update, now, live, &options, options.DryRun)
+		if before.GetUID() == "" {
+			about = w.operation(s, t, admission.Create, now, nil, creating, options.DryRun)
+		}
+		return now, w.admit(ctx, s, about)
+	}
+	update := func() (runtime.Object, bool, error) {
+		return storage.Update(ctx, t.Name, rest.DefaultUpdatedObjectInfo(o, change),
+			w.mayCreate(s, t, rest.AdmissionToValidateObjectFunc(w.admission, w.operation(s, t, admission.Create, nil, nil, creating, options.DryRun), s)),
+			rest.AdmissionToValidateObjectUpdateFunc(w.admission, w.operation(s, t, admission.Update, nil, nil, &options, options.DryRun), s),
+			false, &options)
+	}
+	if result, created, err = update(); tooLarge(err) {
+		m.SetManagedFields(nil)
+		noted = false
+		return update()
+	}
+	return result, created, err
 }
 
 // mayCreate has who updates what is not there be one who may create it.
@@ -98,14 +101,6 @@ func (w *writer) mayCreate(s *scope, t apiclient.Target, validate rest.ValidateO
 			return responsewriters.ForbiddenStatusError(about, reason)
 		}
 	}
-}
-
-// admit lets admission change the object.
-func (w *writer) admit(ctx context.Context, s *scope, about admission.Attributes) error {
-	if m, ok := w.admission.(admission.MutationInterface); ok && m.Handles(about.GetOperation()) {
-		return m.Admit(ctx, about, s)
-	}
-	return nil
 }
 
 // tooLarge tells that an object could not be stored, which it may be without managed fields.
