@@ -20,12 +20,11 @@ func schedulerRules() []rule {
 			fields: `percentageOfNodesToScore profiles.percentageOfNodesToScore parallelism`},
 		{verdict: tuning, why: "the cache is filled while another leads, so that nothing waits for it", fields: `delayCacheUntilActive`},
 		{verdict: done, why: "schedulerextenders.go",
-			fields: `extenders.urlPrefix extenders.filterVerb extenders.prioritizeVerb extenders.weight
+			fields: `extenders.urlPrefix extenders.filterVerb extenders.prioritizeVerb extenders.preemptVerb extenders.weight
 				extenders.bindVerb extenders.enableHTTPS extenders.tlsConfig.insecure extenders.tlsConfig.serverName
 				extenders.tlsConfig.certFile extenders.tlsConfig.keyFile extenders.tlsConfig.caFile extenders.tlsConfig.certData
 				extenders.tlsConfig.keyData extenders.tlsConfig.caData extenders.httpTimeout extenders.nodeCacheCapable
 				extenders.managedResources.name extenders.managedResources.ignoredByScheduler extenders.ignorable`},
-		{why: "extenders are not asked who is to be evicted", fields: `extenders.preemptVerb`},
 		{flags: `write-config-to`, values: []string{""}, why: "configuration files are read only"},
 	})
 }

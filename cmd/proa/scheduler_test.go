@@ -95,7 +95,6 @@ profiles:
 func TestSchedulerRefuses(t *testing.T) {
 	profile := func(text string) string { return "profiles: [{" + text + "}]" }
 	for file, want := range map[string][]string{
-		`extenders: [{urlPrefix: "http://x", preemptVerb: preempt}]`:                                                           {"extenders[0].preemptVerb", "preempt", "leave it out"},
 		`extenders: [{urlPrefix: "http://x", prioritizeVerb: rate}]`:                                                           {"extenders[0].weight", "positive"},
 		`extenders: [{urlPrefix: "http://x", bindVerb: b}, {urlPrefix: "http://y", bindVerb: b}]`:                              {"extenders[1].bindVerb", "only one"},
 		`extenders: [{filterVerb: f}]`:                                                                                         {"extenders[0].urlPrefix"},

@@ -39,7 +39,7 @@ func extenders(all []schedconfig.Extender, o *scheduler.Options) (ignored []stri
 		}
 		binder = binder || e.BindVerb != ""
 		out := &extender.Extender{
-			URL: e.URLPrefix, Filter: e.FilterVerb, Prioritize: e.PrioritizeVerb, Bind: e.BindVerb, Weight: e.Weight,
+			URL: e.URLPrefix, Filter: e.FilterVerb, Prioritize: e.PrioritizeVerb, Preempt: e.PreemptVerb, Bind: e.BindVerb, Weight: e.Weight,
 			NamesOnly: e.NodeCacheCapable, Ignorable: e.Ignorable,
 		}
 		for k, r := range e.ManagedResources {

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	extenderv1 "k8s.io/kube-scheduler/extender/v1"
 
@@ -99,13 +98,13 @@ func TestExtender(t *testing.T) {
 // and one about a pod that is bound by now is forgotten.
 func TestAskedPodChanges(t *testing.T) {
 	p := newPlayer()
-	p.core.extended = func(*v1.Pod) bool { return true }
+	p.core.extenders = []*extender.Extender{{Filter: "filter"}}
 	p.core.setNode(p.now, testNode("n", map[string]string{"cpu": "2"}))
 	pod := testPod("p", map[string]string{"cpu": "1"})
 	pod.UID = "u"
 	p.core.setPending(p.now, pod)
 	a := p.core.next(p.now)
-	if a == nil || a.candidates == nil {
+	if a == nil || a.question == nil {
 		t.Fatalf("nobody is asked: %+v", a)
 	}
 	larger := testPod("p", map[string]string{"cpu": "4"})
@@ -114,11 +113,42 @@ func TestAskedPodChanges(t *testing.T) {
 	if again := p.core.next(p.now); again != nil {
 		t.Fatalf("tried while others are asked: %+v", again)
 	}
-	if settled := p.core.settle(p.now, a.item, extender.Choice{Scores: map[string]int64{"n": 0}}, nil); settled != nil {
+	if settled := p.core.settle(p.now, a.question, answer{nodes: extender.Choice{Scores: map[string]int64{"n": 0}}}); settled != nil {
 		t.Fatalf("the old answer was carried out: %+v", settled)
 	}
 	p.now = p.now.Add(time.Hour)
 	if a = p.core.next(p.now); a == nil || a.fit == nil {
 		t.Fatalf("the larger pod was not tried: %+v", a)
+	}
+}
+
+// TestExtenderChoosesVictims: it is offered the victims of every node, and its word counts.
+func TestExtenderChoosesVictims(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var args extenderv1.ExtenderPreemptionArgs
+		if err := json.NewDecoder(r.Body).Decode(&args); err != nil || len(args.NodeNameToMetaVictims) != 2 {
+			t.Errorf("asked %+v: %v", args, err)
+		}
+		delete(args.NodeNameToMetaVictims, "cheap")
+		json.NewEncoder(w).Encode(extenderv1.ExtenderPreemptionResult{NodeNameToMetaVictims: args.NodeNameToMetaVictims})
+	}))
+	t.Cleanup(server.Close)
+	a := start(t, func(o *Options) {
+		o.Extenders = []*extender.Extender{{URL: server.URL, Preempt: "preempt", Client: server.Client(), NamesOnly: true}}
+	})
+	for node, priority := range map[string]string{"cheap": "1", "dear": "2"} {
+		a.nodes.Add(testNode(node, nil))
+		pod := testPod("on-"+node, map[string]string{"cpu": "4", "node": node, "priority": priority})
+		pod.UID = types.UID(pod.Name)
+		if err := a.client.Tracker().Add(pod); err != nil {
+			t.Fatal(err)
+		}
+		a.pods.Add(pod)
+	}
+	pod := testPod("p", map[string]string{"cpu": "4", "priority": "9"})
+	pod.UID = "u"
+	a.pods.Add(pod)
+	if e := a.event("Preempted"); e.Regarding.Name != "on-dear" {
+		t.Errorf("%s was evicted", e.Regarding.Name)
 	}
 }

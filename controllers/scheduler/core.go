@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"proa.dev/proa/apis/insight/v1alpha1"
+	"proa.dev/proa/controllers/scheduler/extender"
 	"proa.dev/proa/controllers/scheduler/framework"
 	"proa.dev/proa/controllers/scheduler/placement"
 	"proa.dev/proa/controllers/scheduler/plugins"
@@ -38,11 +39,13 @@ type core struct {
 	// reserved is what was set aside for pods that are assumed on a node.
 	reserved map[types.UID][]framework.Reservation
 	held     held
-	// extended tells whether somebody else is asked about a pod, too; nil if never.
-	extended func(*v1.Pod) bool
-	// asked are the pods about which somebody else is being asked, and whether anything has changed
+	// extenders are asked about pods, too; the core only looks which pods concern them.
+	extenders []*extender.Extender
+	// asked are the pods about which somebody else is being asked, and whether they have changed
 	// since.
-	asked map[types.UID]*inquiry
+	asked map[types.UID]bool
+	// deadlines say until when gangs keep their places while others go for them.
+	deadlines map[types.NamespacedName]time.Time
 	// decided are attempts of a group of pods that next has not told yet.
 	decided []*attempt
 	// choices are how the last pods got their nodes.
@@ -90,7 +93,8 @@ func newCore(profiles []Profile, times queue.Options, random *rand.Rand) *core {
 		assumed:   map[types.UID]*queue.Item{},
 		nominated: map[types.UID]string{},
 		leaving:   map[types.UID]bool{},
-		asked:     map[types.UID]*inquiry{},
+		asked:     map[types.UID]bool{},
+		deadlines: map[types.NamespacedName]time.Time{},
 		held:      held{map[string]map[types.UID]bool{}, map[types.UID]string{}},
 		reserved:  map[types.UID][]framework.Reservation{},
 	}
@@ -111,8 +115,8 @@ type attempt struct {
 	victims []*framework.Pod
 	// idle is a claim whose devices are on no node that suits the pod, and that nobody else uses.
 	idle *resourcev1.ResourceClaim
-	// candidates are set instead of node and fit where extenders are to choose.
-	candidates *placement.Candidates
+	// question is set instead of node and fit where extenders have a say: see settle.
+	question *question
 	// gang is set on the first attempt of a group's.
 	gang *gangOutcome
 	// err is why what the pod needs could not be set aside on its node; it is tried again.
@@ -122,59 +126,25 @@ type attempt struct {
 // next tries the next ready pod; nil if none is ready.
 func (c *core) next(now time.Time) *attempt {
 	if len(c.decided) == 0 {
-		item := c.queue.Pop(now)
-		if item == nil {
-			return nil
-		}
-		name, missing := c.gang(item.Pod)
-		if missing <= 0 {
-			return c.try(now, item)
-		}
-		c.decided = c.placeTogether(now, item, name, missing)
+		c.decided = c.expire(now)
 	}
-	a := c.decided[0]
-	c.decided = c.decided[1:]
-	return a
+	if len(c.decided) > 0 {
+		return c.tell()
+	}
+	item := c.queue.Pop(now)
+	if item == nil {
+		return nil
+	}
+	if name, missing := c.gang(item.Pod); missing > 0 {
+		return c.placeTogether(now, c.gather(now, item, name, missing))
+	}
+	return c.conclude(now, c.choose(now, item, nil))
 }
 
-// try places one pod.
-func (c *core) try(now time.Time, item *queue.Item) *attempt {
-	uid, engine := item.Pod.UID, c.of(item.Pod.Object).engine
-	expected, nominated := c.nominated[uid]
-	if nominated { // it does not stand in its own way
-		c.cluster.RemovePod(uid)
-		delete(c.nominated, uid)
-	}
-	found, fit := engine.PlaceOn(expected, item.Pod, item.Shape)
-	if fit == nil && c.extended != nil && c.extended(item.Pod.Object) {
-		if all, none := engine.Candidates(item.Pod, item.Shape); none == nil {
-			c.asked[uid] = &inquiry{position: c.cluster.Position()}
-			return &attempt{item: item, candidates: &all}
-		}
-	}
-	if fit == nil {
-		return c.assume(now, item, found)
-	}
-	a := &attempt{item: item, fit: fit}
-	if a.idle = c.idleClaim(item.Pod, fit); a.idle != nil {
-		with := *fit
-		with.Deallocation, with.PostFilter = "", "deallocation of ResourceClaim completed"
-		a.fit = &with
-	} else if nominated && c.waits(item.Pod.Priority, expected) {
-		c.nominate(item.Pod, expected)
-		waiting := *fit
-		waiting.PostFilter = "preemption: not eligible due to a terminating pod on the nominated node."
-		a.fit = &waiting
-	} else if p := engine.Preempt(item.Pod, item.Shape, fit); p != nil {
-		c.withdraw(now, item.Pod.Priority, p.Node)
-		if len(p.Victims) == 0 {
-			return c.assume(now, item, placement.Placement{Node: p.Node, Feasible: 1})
-		}
-		c.nominate(item.Pod, p.Node)
-		a.victims = c.leave(p.Victims)
-	}
-	_, item.Expects = c.nominated[uid]
-	c.queue.Reject(now, item, fit.RejectedBy)
+// tell returns the first attempt that is decided.
+func (c *core) tell() *attempt {
+	a := c.decided[0]
+	c.decided = c.decided[1:]
 	return a
 }
 
@@ -336,8 +306,8 @@ func (c *core) setPending(now time.Time, pod *v1.Pod) {
 	if c.assumed[pod.UID] != nil {
 		return
 	}
-	if i := c.asked[pod.UID]; i != nil {
-		i.changed = true
+	if changed, ok := c.asked[pod.UID]; ok {
+		c.asked[pod.UID] = changed || !onlyStatus(old, pod)
 		return
 	}
 	if _, on := c.cluster.NodeOf(pod.UID); on && c.nominated[pod.UID] == "" {
@@ -347,8 +317,8 @@ func (c *core) setPending(now time.Time, pod *v1.Pod) {
 		c.queue.Delete(pod.UID)
 		return
 	}
-	if old != nil && c.queue.Has(pod.UID) && old.Generation == pod.Generation && old.Generation != 0 && framework.SameLabels(old, pod) && framework.SameClaims(old, pod) {
-		return // only its status has changed
+	if c.queue.Has(pod.UID) && onlyStatus(old, pod) {
+		return
 	}
 	pending := framework.NewPending(pod)
 	if node := pod.Status.NominatedNodeName; old == nil && node != "" {
@@ -357,6 +327,11 @@ func (c *core) setPending(now time.Time, pod *v1.Pod) {
 	c.join(now, pod)
 	pending.Held = c.hold(pending)
 	c.queue.Add(now, pending, c.of(pod).shape(pending))
+}
+
+// onlyStatus tells whether two versions of a pod are the same to plugins.
+func onlyStatus(old, pod *v1.Pod) bool {
+	return old != nil && old.Generation == pod.Generation && old.Generation != 0 && framework.SameLabels(old, pod) && framework.SameClaims(old, pod)
 }
 
 // removePod forgets a pod that is gone or finished.

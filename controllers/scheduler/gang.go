@@ -21,13 +21,12 @@ type gangOutcome struct {
 	message   string
 }
 
-// chosen is what was found for one pod of a gang; nothing of it is told to anybody yet.
-type chosen struct {
-	item    *queue.Item
-	found   placement.Placement
-	fit     *placement.FitError
-	evicts  []*framework.Pod
-	expects string // the node on which others go for it
+// gangTrial is an attempt to place a gang. It lasts while extenders are asked about its pods.
+type gangTrial struct {
+	name    types.NamespacedName
+	missing int // how many have to be placed
+	items   []*queue.Item
+	all     []chosen // for the first of items
 }
 
 // gang is the group that a pod belongs to, if that is still to be placed all at once.
@@ -39,75 +38,75 @@ func (c *core) gang(pod *framework.Pending) (types.NamespacedName, int) {
 	return name, 0
 }
 
-// placeTogether tries all waiting pods of a group. They get their nodes if that makes the group as
-// many as it needs; otherwise nothing has changed, but that they may expect places on which others
-// are evicted. It returns one attempt for each pod.
-func (c *core) placeTogether(now time.Time, first *queue.Item, name types.NamespacedName, missing int) []*attempt {
-	items := []*queue.Item{first}
+// gather takes all waiting pods of a group out of the queue.
+func (c *core) gather(now time.Time, first *queue.Item, name types.NamespacedName, missing int) *gangTrial {
+	items := append(c.takeMembers(now, name), first)
+	slices.SortFunc(items, inTurn)
+	c.cluster.Devices().Together(true)
+	return &gangTrial{name: name, missing: missing, items: items}
+}
+
+func (c *core) takeMembers(now time.Time, name types.NamespacedName) (items []*queue.Item) {
 	for uid := range c.cluster.Members(name) {
 		if item := c.queue.Take(now, uid); item != nil {
 			items = append(items, item)
 		}
 	}
-	slices.SortFunc(items, func(a, b *queue.Item) int {
-		return cmp.Or(cmp.Compare(b.Pod.Priority, a.Pod.Priority), cmp.Compare(a.Pod.Name, b.Pod.Name))
-	})
-	all := make([]chosen, 0, len(items))
-	placed, expecting := 0, 0
-	c.cluster.Devices().Together(true)
+	return items
+}
+
+func inTurn(a, b *queue.Item) int {
+	return cmp.Or(cmp.Compare(b.Pod.Priority, a.Pod.Priority), cmp.Compare(a.Pod.Name, b.Pod.Name))
+}
+
+// placeTogether tries the pods of a gang that are left. They get their nodes if that makes the group
+// as many as it needs; otherwise nothing has changed, but that they may expect places on which
+// others are evicted. It returns a question, or the first of one attempt for each pod.
+func (c *core) placeTogether(now time.Time, g *gangTrial) *attempt {
+	for _, item := range g.items[len(g.all):] {
+		one := c.choose(now, item, g)
+		if one.question != nil {
+			return c.inquire(one)
+		}
+		c.seat(one)
+	}
 	defer c.cluster.Devices().Together(false)
-	for _, item := range items {
-		one := c.choose(now, item)
+	placed, expecting := 0, 0
+	for _, one := range g.all {
 		switch {
 		case one.fit == nil:
 			placed++
 		case one.expects != "":
 			expecting++
 		}
-		all = append(all, one)
 	}
+	deadline := cmp.Or(c.deadlines[g.name], now.Add(gangTimeout))
+	delete(c.deadlines, g.name)
 	switch {
-	case placed >= missing:
-		return c.accept(now, name, all)
-	case placed+expecting >= missing:
-		return c.expect(now, name, all)
+	case placed >= g.missing:
+		c.decided = c.accept(now, g.name, g.all)
+	case placed+expecting >= g.missing:
+		c.decided, c.deadlines[g.name] = c.expect(now, g.name, g.all), deadline
+	default:
+		c.decided = c.giveUp(now, g.name, g.all)
 	}
-	return c.giveUp(now, name, all)
+	return c.tell()
 }
 
-// choose puts a pod where it fits, or where it would if others went.
-func (c *core) choose(now time.Time, item *queue.Item) chosen {
-	pod, engine := item.Pod, c.of(item.Pod.Object).engine
-	expected, nominated := c.nominated[pod.UID]
-	if nominated {
-		c.cluster.RemovePod(pod.UID)
-		delete(c.nominated, pod.UID)
+// seat has a pod of a gang where it is to be, so that the next ones see it there.
+func (c *core) seat(one chosen) {
+	switch {
+	case one.fit == nil:
+		one = c.settleDown(one)
+	case one.expects != "":
+		c.nominate(one.item.Pod, one.expects)
 	}
-	one := chosen{item: item}
-	one.found, one.fit = engine.PlaceOn(expected, pod, item.Shape)
-	if one.fit == nil {
-		return c.settleDown(one)
-	}
-	if nominated && c.waits(pod.Priority, expected) {
-		one.expects = expected
-	} else if p := engine.Preempt(pod, item.Shape, one.fit); p != nil {
-		c.withdraw(now, pod.Priority, p.Node)
-		if len(p.Victims) == 0 { // only places that others expected were in the way
-			one.found = placement.Placement{Node: p.Node, Feasible: 1}
-			return c.settleDown(one)
-		}
-		one.expects, one.evicts = p.Node, p.Victims
-	}
-	if one.expects != "" {
-		c.nominate(pod, one.expects)
-	}
-	return one
+	one.gang.all = append(one.gang.all, one)
 }
 
 // settleDown puts a pod on the node that was found, with what it needs there.
 func (c *core) settleDown(one chosen) chosen {
 	pod := one.item.Pod
-	one.fit = nil
 	if _, err := c.reserve(pod, one.found.Node); err != nil {
 		c.release(pod.UID)
 		one.fit = &placement.FitError{Nodes: c.cluster.Len(), PreFilter: err.Error()}
@@ -149,6 +148,11 @@ func (c *core) expect(now time.Time, name types.NamespacedName, all []chosen) (o
 // giveUp has nobody where it was tried.
 func (c *core) giveUp(now time.Time, name types.NamespacedName, all []chosen) (out []*attempt) {
 	const message = "pod group is unschedulable"
+	for _, one := range all { // while the gang is out of the queue: this is no news to it
+		if one.expected != "" {
+			c.released(now, one.item.Pod.Pod)
+		}
+	}
 	for _, one := range all {
 		fit := one.fit
 		switch {
@@ -156,8 +160,7 @@ func (c *core) giveUp(now time.Time, name types.NamespacedName, all []chosen) (o
 			c.takeBack(one)
 			fit = placement.Refusal(plugins.GangScheduling{}.Name(), message)
 		case one.expects != "":
-			c.cluster.RemovePod(one.item.Pod.UID)
-			delete(c.nominated, one.item.Pod.UID)
+			c.unnominate(one.item.Pod.UID)
 			one.evicts = nil
 		}
 		out = append(out, c.refuse(now, one, fit.And(plugins.GangScheduling{}.Name())))
@@ -169,12 +172,6 @@ func (c *core) giveUp(now time.Time, name types.NamespacedName, all []chosen) (o
 func (c *core) takeBack(one chosen) {
 	c.release(one.item.Pod.UID)
 	c.cluster.RemovePod(one.item.Pod.UID)
-}
-
-func (c *core) refuse(now time.Time, one chosen, fit *placement.FitError) *attempt {
-	_, one.item.Expects = c.nominated[one.item.Pod.UID]
-	c.queue.Reject(now, one.item, fit.RejectedBy)
-	return &attempt{item: one.item, fit: fit, victims: c.leave(one.evicts)}
 }
 
 // leave chooses those who go, and who goes with them; some may be going for somebody else.
@@ -193,6 +190,9 @@ func (c *core) leave(victims []*framework.Pod) (out []*framework.Pod) {
 // setPodGroup takes over a group of pods; nil if it is gone.
 func (c *core) setPodGroup(now time.Time, name types.NamespacedName, g *framework.PodGroup) {
 	c.cluster.SetPodGroup(name, g)
+	if g == nil {
+		delete(c.deadlines, name) // it is not that of the next group of this name
+	}
 	if plugins.Complete(name, c.cluster) {
 		c.arrived(now, plugins.GroupIs(name))
 	}

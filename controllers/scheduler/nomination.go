@@ -3,6 +3,7 @@ package scheduler
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"proa.dev/proa/controllers/scheduler/framework"
@@ -13,6 +14,15 @@ import (
 func (c *core) nominate(pod *framework.Pending, node string) {
 	c.cluster.SetPod(pod.AsNominated(), node)
 	c.nominated[pod.UID] = node
+}
+
+// unnominate gives up the place that is kept for a pod, and returns who was there; nil if none is.
+func (c *core) unnominate(uid types.UID) *framework.Pod {
+	if _, ok := c.nominated[uid]; !ok {
+		return nil
+	}
+	delete(c.nominated, uid)
+	return c.cluster.RemovePod(uid)
 }
 
 // withdraw gives the places that pods of lower priority were to have on a node to somebody

@@ -53,7 +53,7 @@ type Options struct {
 	Profiles []Profile
 	// Gangs has the pods of a group placed together (KEP-4671, feature gate GangScheduling).
 	Gangs bool
-	// Extenders are asked about the nodes that plugins would take.
+	// Extenders are asked about the nodes that plugins would take, and about victims.
 	Extenders []*extender.Extender
 }
 
@@ -86,9 +86,6 @@ func (o *Options) complete() error {
 	o.RetryPeriod = cmp.Or(o.RetryPeriod, 2*time.Second)
 	if len(o.Profiles) == 0 {
 		o.Profiles = []Profile{{Name: v1.DefaultSchedulerName, Plugins: plugins.All()}}
-	}
-	if o.Gangs && len(o.Extenders) > 0 {
-		return fmt.Errorf("scheduler: extenders are not asked about pods of gangs: leave out the extenders or the feature gate GangScheduling")
 	}
 	if o.Gangs {
 		o.Profiles = slices.Clone(o.Profiles)

@@ -86,9 +86,7 @@ func newScheduler(options Options, client kubernetes.Interface, cache cache.Cach
 		wake:     make(chan struct{}, 1),
 		bindings: newOutbox(), reserved: newOutbox(), failures: newOutbox(), evictions: newOutbox(), gangs: newOutbox(),
 	}
-	if len(options.Extenders) > 0 {
-		s.core.extended = func(pod *v1.Pod) bool { return concerns(options.Extenders, pod) }
-	}
+	s.core.extenders = options.Extenders
 	var err error
 	if s.metrics, err = newMetrics(options.Registerer, s.counts); err != nil {
 		return nil, fmt.Errorf("scheduler: metrics: %w", err)
@@ -232,7 +230,7 @@ func (s *Scheduler) loop(ctx context.Context) {
 		a := s.core.next(start)
 		var wait time.Duration
 		if a == nil {
-			if at, ok := s.core.queue.Next(); ok {
+			if at, ok := s.core.due(); ok {
 				wait = max(at.Sub(start), time.Millisecond)
 			}
 		}
@@ -241,10 +239,11 @@ func (s *Scheduler) loop(ctx context.Context) {
 			s.sleep(ctx, wait)
 			continue
 		}
-		if a.candidates != nil {
-			if a = s.consult(ctx, a); a == nil {
-				continue
-			}
+		for a != nil && a.question != nil {
+			a = s.consult(ctx, a.question)
+		}
+		if a == nil {
+			continue
 		}
 		s.metrics.attempted(a, s.options.Clock.Since(start))
 		if a.gang != nil {

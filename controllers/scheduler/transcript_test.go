@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"proa.dev/proa/controllers/scheduler/extender"
 	"proa.dev/proa/controllers/scheduler/framework"
 	"proa.dev/proa/controllers/scheduler/plugins"
 	"proa.dev/proa/controllers/scheduler/queue"
@@ -87,6 +88,8 @@ func play(t *testing.T, file string) {
 //	group NAME min=N [together]  add-pod … group=NAME
 //	device-class, slice, device-claim NAME …  see testDevices; add-pod … devices=a,b
 //	claims-written NAME the API has what was reserved for a pod
+//	extender            from now on one is asked; schedule stops at its questions
+//	answer [nodes=a,b] [victims=NODE:POD,…] [error]  and schedule goes on
 //	advance 5s
 //	queue, nodes        print what is where
 type player struct {
@@ -96,6 +99,7 @@ type player struct {
 	last  map[string]*attempt
 	uid   map[string]types.UID
 	made  int
+	asked *question
 }
 
 func newPlayer() *player {
@@ -148,11 +152,22 @@ func (p *player) command(out *strings.Builder, line string) {
 	case "delete-pod":
 		p.core.removePod(p.now, p.uid[name])
 		delete(p.uid, name)
-	case "schedule":
+	case "extender":
+		p.core.extenders = []*extender.Extender{{Filter: "filter", Preempt: "preempt"}}
+	case "schedule", "answer":
 		limit, err := strconv.Atoi(name)
 		for n := 0; err != nil || n < limit; n++ {
-			a := p.core.next(p.now)
+			var a *attempt
+			if n == 0 && fields[0] == "answer" {
+				a = p.core.settle(p.now, p.asked, p.answer(name, args))
+			} else {
+				a = p.core.next(p.now)
+			}
 			if a == nil {
+				break
+			}
+			if p.asked = a.question; p.asked != nil {
+				printQuestion(out, p.asked)
 				break
 			}
 			if a.gang != nil {
@@ -193,7 +208,7 @@ func (p *player) command(out *strings.Builder, line string) {
 		for _, part := range slices.Sorted(maps.Keys(counts)) {
 			fmt.Fprintf(out, "%s=%d ", part, counts[part])
 		}
-		if at, ok := p.core.queue.Next(); ok {
+		if at, ok := p.core.due(); ok {
 			fmt.Fprintf(out, "next=+%v", at.Sub(p.now))
 		}
 		fmt.Fprintln(out)

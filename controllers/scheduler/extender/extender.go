@@ -20,7 +20,7 @@ import (
 type Extender struct {
 	URL                string
 	Filter, Prioritize string
-	Bind               string
+	Preempt, Bind      string
 	Weight             int64
 	Client             *http.Client
 	NamesOnly          bool     // it knows the nodes by itself

@@ -35,6 +35,7 @@ func (e *Engine) Candidates(pod *framework.Pending, shape string) (Candidates, *
 // Rejected explains why no node takes a pod if others reject those that the plugins would take.
 func (e *Engine) Rejected(pod *framework.Pending, shape, by string, failed map[string]string) *FitError {
 	f := &FitError{Nodes: e.cluster.Len(), Reasons: map[string]int{}, RejectedBy: []string{by}, priority: pod.Priority, never: neverPreempts(pod)}
+	f.Deallocation = e.deallocation(len(pod.Object.Spec.ResourceClaims) > 0)
 	for _, why := range failed {
 		f.Reasons[why]++
 	}

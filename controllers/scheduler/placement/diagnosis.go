@@ -73,6 +73,13 @@ func (f *FitError) And(plugin string) *FitError {
 	return &more
 }
 
+// After is the same rejection, with what was done about it.
+func (f *FitError) After(postFilter string) *FitError {
+	with := *f
+	with.PostFilter = postFilter
+	return &with
+}
+
 // sameFor reports whether the explanation also holds for another pod of the
 // class; what preemption could do depends on the priority.
 func (f *FitError) sameFor(pod *framework.Pending) bool {

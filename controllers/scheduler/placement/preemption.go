@@ -16,8 +16,8 @@ type Preemption struct {
 	// Victims are the pods to evict, the most important first; none if only pods that are not
 	// there yet (see framework.Pod.Nominated) are in the way.
 	Victims []*framework.Pod
-	// overBudget is how many of them no disruption budget allows to go.
-	overBudget int
+	// OverBudget is how many of them no disruption budget allows to go.
+	OverBudget int
 }
 
 // wideCandidates is how many nodes are compared for a pod whose fit on one node depends on
@@ -43,18 +43,34 @@ func (e *Engine) Preempt(pod *framework.Pending, shape string, fit *FitError) *P
 		fit.PostFilter = "preemption: not eligible due to preemptionPolicy=Never."
 		return nil
 	}
+	s, nodes, verdicts := e.search(pod, shape)
+	best := Cheapest(s.found)
+	if best == nil {
+		fit.PostFilter = "preemption: " + s.failure(fit.Nodes, nodes, verdicts).Error()
+	}
+	return best
+}
+
+// Preemptions are all with victims among which Preempt chooses, one for each node; never nil.
+func (e *Engine) Preemptions(pod *framework.Pending, shape string) []*Preemption {
+	s, _, _ := e.search(pod, shape)
+	return slices.DeleteFunc(append([]*Preemption{}, s.found...), func(p *Preemption) bool { return p == nil || len(p.Victims) == 0 })
+}
+
+// search looks for victims; nodes and their verdicts are parallel to what it finds.
+func (e *Engine) search(pod *framework.Pending, shape string) (*search, []*framework.Node, []*framework.Status) {
 	if c := e.classes[e.situate(pod, shape)]; c != nil {
 		if len(c.observers) == 0 {
-			return e.cheapest(pod, fit, c.searched(pod, e.cluster), c.seen, c.verdict)
+			return c.searched(pod, e.cluster), c.seen, c.verdict
 		}
-		return e.cheapest(pod, fit, e.searchSome(pod, c.opinions, c.seen, c.verdict), c.seen, c.verdict)
+		return e.searchSome(pod, c.opinions, c.seen, c.verdict), c.seen, c.verdict
 	}
 	o := e.prepare(pod)
 	if o.reject != nil {
-		return e.cheapest(pod, fit, &search{}, nil, nil)
+		return &search{}, nil, nil
 	}
 	nodes, verdicts := e.among(o)
-	return e.cheapest(pod, fit, e.searchSome(pod, o, nodes, verdicts), nodes, verdicts)
+	return e.searchSome(pod, o, nodes, verdicts), nodes, verdicts
 }
 
 // searched looks again at nodes that changed since the last search for this priority.
@@ -127,7 +143,7 @@ func (o *opinions) victims(pod *framework.Pending, n *framework.Node, cluster *f
 	if status := o.filterInstead(n, rest); status != nil {
 		return nil, status
 	}
-	slices.SortStableFunc(lower, moreImportant)
+	slices.SortStableFunc(lower, MoreImportant)
 	over := cluster.OverBudget(lower)
 	found := &Preemption{Node: n.Name()}
 	for _, protected := range []bool{true, false} {
@@ -141,16 +157,16 @@ func (o *opinions) victims(pod *framework.Pending, n *framework.Node, cluster *f
 			}
 			found.Victims = append(found.Victims, p)
 			if protected {
-				found.overBudget++
+				found.OverBudget++
 			}
 		}
 	}
-	slices.SortStableFunc(found.Victims, moreImportant)
+	slices.SortStableFunc(found.Victims, MoreImportant)
 	return found, nil
 }
 
-// moreImportant sorts pods by priority, and then those first that have run for longest.
-func moreImportant(a, b *framework.Pod) int {
+// MoreImportant sorts pods by priority, and then those first that have run for longest.
+func MoreImportant(a, b *framework.Pod) int {
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(started(a), started(b)))
 }
 
@@ -162,18 +178,19 @@ func started(p *framework.Pod) int64 {
 	return start
 }
 
-// cheapest chooses a node, or says why there is none.
-func (e *Engine) cheapest(pod *framework.Pending, fit *FitError, s *search, nodes []*framework.Node, verdicts []*framework.Status) *Preemption {
-	var best *Preemption
-	for _, p := range s.found {
+// Cheapest chooses among preemptions, of which some may be nil; nil if all are.
+func Cheapest(all []*Preemption) (best *Preemption) {
+	for _, p := range all {
 		if p != nil && (best == nil || p.cheaper(best)) {
 			best = p
 		}
 	}
-	if best != nil {
-		return best
-	}
-	no := &FitError{Nodes: fit.Nodes, Reasons: map[string]int{}}
+	return best
+}
+
+// failure says why nothing was found in a cluster of so many nodes.
+func (s *search) failure(count int, nodes []*framework.Node, verdicts []*framework.Status) *FitError {
+	no := &FitError{Nodes: count, Reasons: map[string]int{}}
 	potential := 0
 	for i, n := range nodes {
 		if !helpful(n, verdicts[i]) {
@@ -191,8 +208,7 @@ func (e *Engine) cheapest(pod *framework.Pending, fit *FitError, s *search, node
 	if rest := no.Nodes - potential; rest > 0 {
 		no.Reasons["Preemption is not helpful for scheduling"] += rest
 	}
-	fit.PostFilter = "preemption: " + no.Error()
-	return nil
+	return no
 }
 
 // cheaper compares by upstream's criteria, in their order: budgets broken, the highest
@@ -210,7 +226,7 @@ func (p *Preemption) cheaper(than *Preemption) bool {
 		return sum
 	}
 	return cmp.Or(
-		cmp.Compare(p.overBudget, than.overBudget),
+		cmp.Compare(p.OverBudget, than.OverBudget),
 		cmp.Compare(a[0].Priority, b[0].Priority),
 		cmp.Compare(sum(a), sum(b)),
 		cmp.Compare(len(a), len(b)),
