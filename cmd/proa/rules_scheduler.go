@@ -11,11 +11,13 @@ func schedulerRules() []rule {
 				podMaxBackoffSeconds profiles.schedulerName`},
 		{verdict: done, why: "schedulerprofile.go", fields: `profiles.pluginConfig.name profiles.pluginConfig.args
 			profiles.plugins.multiPoint.enabled.name profiles.plugins.multiPoint.enabled.weight profiles.plugins.multiPoint.disabled.name
-			profiles.plugins.score.enabled.name profiles.plugins.score.enabled.weight profiles.plugins.score.disabled.name`},
+			profiles.plugins.score.enabled.name profiles.plugins.score.enabled.weight profiles.plugins.score.disabled.name
+			profiles.plugins.postFilter.disabled.name`},
 		{why: "a plugin is on or off as a whole: name it in multiPoint, or in score for its weight",
-			fields: pluginSets(`bind filter permit placementGenerate placementScore podGroupPostFilter postBind postFilter preBind
+			fields: pluginSets(`bind filter permit placementGenerate placementScore podGroupPostFilter postBind preBind
 				preEnqueue preFilter preScore queueSort reserve`) +
-				` profiles.plugins.multiPoint.disabled.weight profiles.plugins.score.disabled.weight`},
+				` profiles.plugins.multiPoint.disabled.weight profiles.plugins.score.disabled.weight
+				profiles.plugins.postFilter.enabled.name profiles.plugins.postFilter.enabled.weight profiles.plugins.postFilter.disabled.weight`},
 		{verdict: tuning, why: "all nodes are looked at, at the cost of few",
 			fields: `percentageOfNodesToScore profiles.percentageOfNodesToScore parallelism`},
 		{verdict: tuning, why: "the cache is filled while another leads, so that nothing waits for it", fields: `delayCacheUntilActive`},

@@ -56,6 +56,7 @@ profiles:
   - {name: InterPodAffinity, args: {hardPodAffinityWeight: 5}}
   - {name: VolumeBinding, args: {bindTimeoutSeconds: 60}}
 - schedulerName: packing
+  plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}
   pluginConfig:
   - name: NodeResourcesFit
     args: {ignoredResources: [a/b], scoringStrategy: {type: MostAllocated, resources: [{name: cpu, weight: 3}]}}
@@ -83,6 +84,7 @@ profiles:
 	for name, want := range map[string]string{
 		"NodeResourcesFit":  " {Strategy:{Type: Resources:[] Shape:[]} Ignored:[] IgnoredGroups:[]} {Strategy:{Type:MostAllocated Resources:[{Name:cpu Weight:3}] Shape:[]} Ignored:[a/b] IgnoredGroups:[]}",
 		"PodTopologySpread": " {Defaults:[]} {Defaults:[]}",
+		"DefaultPreemption": "",
 		"VolumeBinding":     " {Timeout:1m0s} {Timeout:0s}",
 	} {
 		if args[name] != want {

@@ -7,6 +7,7 @@ import (
 	schedconfig "k8s.io/kube-scheduler/config/v1"
 	"k8s.io/utils/ptr"
 
+	"proa.dev/proa/apis/kind"
 	"proa.dev/proa/controllers/scheduler/framework"
 )
 
@@ -44,6 +45,8 @@ func profilePlugins(all []framework.Weighted, profile *schedconfig.KubeScheduler
 				}
 			case w != nil:
 				with(w)
+			case p.Name == "GangScheduling" && kind.GateOn(p.Name):
+				return fmt.Errorf("plugins.%s.disabled: %s is on for all profiles; turn its feature gate off", set, p.Name)
 			case slices.Contains(words(alwaysOn), p.Name):
 				return fmt.Errorf("plugins.%s.disabled: %s is a part of the scheduler and cannot be off", set, p.Name)
 			}
@@ -84,6 +87,12 @@ func profilePlugins(all []framework.Weighted, profile *schedconfig.KubeScheduler
 		if off[p.Name] {
 			return nil, fmt.Errorf("plugins.score.enabled: %s is off in multiPoint; a plugin is on or off as a whole", p.Name)
 		}
+	}
+	for _, p := range sets.PostFilter.Disabled {
+		if p.Name != "DefaultPreemption" {
+			return nil, fmt.Errorf("plugins.postFilter.disabled: %s: only DefaultPreemption can be named here; others are on or off as a whole, in multiPoint", p.Name)
+		}
+		off[p.Name] = true
 	}
 	return slices.DeleteFunc(out, func(w framework.Weighted) bool { return off[w.Name()] }), nil
 }

@@ -26,6 +26,7 @@ type Engine struct {
 	classes  map[string]*class
 	uses     uint64
 	devices  bool // the plugin for devices is one of them
+	preempts bool // and that for preemption
 }
 
 // New returns an engine for the cluster. The random source breaks ties between
@@ -34,6 +35,7 @@ func New(plugins []framework.Weighted, cluster *framework.Cluster, random *rand.
 	e := &Engine{plugins: plugins, cluster: cluster, random: random, classes: map[string]*class{}}
 	for _, p := range plugins {
 		e.devices = e.devices || p.Name() == "DynamicResources"
+		e.preempts = e.preempts || p.Name() == "DefaultPreemption"
 		e.maxScore += p.Weight * framework.MaxNodeScore
 		if s, ok := p.Plugin.(framework.Situated); ok {
 			e.situated = append(e.situated, s)

@@ -39,6 +39,10 @@ func (e *Engine) Preempt(pod *framework.Pending, shape string, fit *FitError) *P
 	if fit.PostFilter != "" || fit.Nodes == 0 {
 		return nil // nothing has changed since it was searched
 	}
+	if !e.preempts {
+		fit.PostFilter, fit.Deallocation = fit.Deallocation, ""
+		return nil
+	}
 	if neverPreempts(pod) {
 		fit.PostFilter = "preemption: not eligible due to preemptionPolicy=Never."
 		return nil

@@ -19,6 +19,7 @@ func All() []framework.Weighted {
 		{Plugin: PodTopologySpread{}, Weight: 2},
 		{Plugin: InterPodAffinity{}, Weight: 2},
 		{Plugin: NewDynamicResources(), Weight: 2},
+		{Plugin: DefaultPreemption{}},
 		{Plugin: NodeResourcesBalancedAllocation{}, Weight: 1},
 		{Plugin: ImageLocality{}, Weight: 1},
 	}

@@ -1,0 +1,21 @@
+package plugins
+
+import "proa.dev/proa/controllers/scheduler/framework"
+
+// DefaultPreemption has no opinion about nodes: the engine of a profile with it looks for victims
+// (placement/preemption.go), that of one without never does.
+type DefaultPreemption struct{}
+
+// Name implements framework.Plugin.
+func (DefaultPreemption) Name() string { return "DefaultPreemption" }
+
+// Events implements framework.Plugin; it rejects nothing.
+func (DefaultPreemption) Events() []framework.EventHint { return nil }
+
+// Shape implements framework.Plugin.
+func (DefaultPreemption) Shape(key framework.Key, _ *framework.Pending) framework.Key { return key }
+
+// Prepare implements framework.Plugin.
+func (DefaultPreemption) Prepare(*framework.Pending, *framework.Cluster) framework.Prepared {
+	return framework.Prepared{}
+}
