@@ -61,6 +61,7 @@ profiles:
   - name: NodeResourcesFit
     args: {ignoredResources: [a/b], scoringStrategy: {type: MostAllocated, resources: [{name: cpu, weight: 3}]}}
   - {name: PodTopologySpread, args: {defaultingType: List}}
+  - {name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu}, {name: a/b}]}}
 `, "--leader-elect-lease-duration=40s")
 	if err != nil {
 		t.Fatal(err)
@@ -82,10 +83,11 @@ profiles:
 		args[p.Name()] += fmt.Sprintf(" %+v", p.Plugin)
 	}
 	for name, want := range map[string]string{
-		"NodeResourcesFit":  " {Strategy:{Type: Resources:[] Shape:[]} Ignored:[] IgnoredGroups:[]} {Strategy:{Type:MostAllocated Resources:[{Name:cpu Weight:3}] Shape:[]} Ignored:[a/b] IgnoredGroups:[]}",
-		"PodTopologySpread": " {Defaults:[]} {Defaults:[]}",
-		"DefaultPreemption": "",
-		"VolumeBinding":     " {Timeout:1m0s} {Timeout:0s}",
+		"NodeResourcesFit":                " {Strategy:{Type: Resources:[] Shape:[]} Ignored:[] IgnoredGroups:[]} {Strategy:{Type:MostAllocated Resources:[{Name:cpu Weight:3}] Shape:[]} Ignored:[a/b] IgnoredGroups:[]}",
+		"PodTopologySpread":               " {Defaults:[]} {Defaults:[]}",
+		"DefaultPreemption":               "",
+		"NodeResourcesBalancedAllocation": " {Resources:[]} {Resources:[cpu a/b]}",
+		"VolumeBinding":                   " {Timeout:1m0s} {Timeout:0s}",
 	} {
 		if args[name] != want {
 			t.Errorf("%s is%s, want%s", name, args[name], want)
@@ -119,7 +121,7 @@ func TestSchedulerRefuses(t *testing.T) {
 		profile(`pluginConfig: [{name: PodTopologySpread, args: {defaultingType: List, defaultConstraints: [{maxSkew: 1}]}}]`): {"defaultConstraints[0]", "topologyKey"},
 		profile(`pluginConfig: [{name: DynamicResources, args: {filterTimeout: 0s}}]`):                                         {"filterTimeout", "more than 0"},
 		profile(`pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: -1}}]`):                                       {"bindTimeoutSeconds: -1"},
-		profile(`pluginConfig: [{name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu, weight: 1}]}}]`):        {"resources", "leave it out"},
+		profile(`pluginConfig: [{name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu, weight: 2}]}}]`):        {"resources[0].weight", "must be 1"},
 	} {
 		_, _, err := schedulerFrom(t, file)
 		if err == nil {

@@ -49,8 +49,8 @@ func applyArgs(all []framework.Weighted, c *schedconfig.PluginConfig) error {
 		}
 	case "NodeResourcesBalancedAllocation":
 		var a schedconfig.NodeResourcesBalancedAllocationArgs
-		if err = args(&a); err == nil && len(a.Resources) > 0 && !sameResources(a.Resources, v1.ResourceCPU, v1.ResourceMemory) {
-			err = fmt.Errorf("args of %s: resources: only cpu and memory, each with weight 1, are balanced; leave it out", c.Name)
+		if err = args(&a); err == nil {
+			plugin, err = balancedAllocation(&a)
 		}
 	case "VolumeBinding":
 		var a schedconfig.VolumeBindingArgs
@@ -87,7 +87,7 @@ func resourcesFit(a *schedconfig.NodeResourcesFitArgs) (framework.Plugin, error)
 	if s == nil {
 		return p, nil
 	}
-	if s.Type == "" || s.Type == schedconfig.LeastAllocated && (len(s.Resources) == 0 || sameResources(s.Resources, v1.ResourceCPU, v1.ResourceMemory)) {
+	if (s.Type == "" || s.Type == schedconfig.LeastAllocated) && (len(s.Resources) == 0 || sameResources(s.Resources, v1.ResourceCPU, v1.ResourceMemory)) {
 		return p, nil // the default, which has a way of its own
 	}
 	p.Strategy.Type = string(s.Type)
@@ -116,6 +116,20 @@ func resourcesFit(a *schedconfig.NodeResourcesFitArgs) (framework.Plugin, error)
 		}
 	default:
 		return nil, fmt.Errorf("args of NodeResourcesFit: scoringStrategy.type: %s: must be LeastAllocated, MostAllocated or RequestedToCapacityRatio", s.Type)
+	}
+	return p, nil
+}
+
+func balancedAllocation(a *schedconfig.NodeResourcesBalancedAllocationArgs) (framework.Plugin, error) {
+	var p plugins.NodeResourcesBalancedAllocation
+	for i, r := range a.Resources {
+		if r.Weight != 0 && r.Weight != 1 {
+			return nil, fmt.Errorf("args of %s: resources[%d].weight: %d: must be 1", p.Name(), i, r.Weight)
+		}
+		if slices.Contains(p.Resources, v1.ResourceName(r.Name)) {
+			return nil, fmt.Errorf("args of %s: resources[%d].name: %s: is named twice", p.Name(), i, r.Name)
+		}
+		p.Resources = append(p.Resources, v1.ResourceName(r.Name))
 	}
 	return p, nil
 }
@@ -186,7 +200,7 @@ func volumeBinding(a *schedconfig.VolumeBindingArgs) (framework.Plugin, error) {
 		return nil, fmt.Errorf("args of VolumeBinding: bindTimeoutSeconds: %d: must be greater than 0", seconds)
 	}
 	if len(a.Shape) > 0 {
-		return nil, fmt.Errorf("args of VolumeBinding: shape: nodes are not scored by their storage; leave it out")
+		return nil, fmt.Errorf("args of VolumeBinding: shape: needs the feature gate StorageCapacityScoring, which is not here; leave it out")
 	}
 	return plugins.VolumeBinding{Timeout: time.Duration(seconds) * time.Second}, nil
 }

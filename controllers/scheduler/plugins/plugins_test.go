@@ -283,3 +283,12 @@ func TestHints(t *testing.T) {
 		})
 	}
 }
+
+func TestBalanceOfOtherResources(t *testing.T) {
+	node := nodeWith(list("4", "4Gi", "9", "example.com/gpu", "4"), nil)
+	run(t, NodeResourcesBalancedAllocation{Resources: []v1.ResourceName{"cpu", "memory", "example.com/gpu"}}, []fixture{
+		{name: "even", pod: requesting(list("1", "1Gi", "", "example.com/gpu", "1")), node: node, score: 75},
+		{name: "a deviation of 0.354", pod: requesting(list("1", "1Gi", "", "example.com/gpu", "4")), node: node, score: 57},
+		{name: "what is not asked for does not count", pod: requesting(list("2", "2Gi", "")), node: node, score: 75},
+	})
+}
