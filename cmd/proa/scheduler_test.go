@@ -74,7 +74,7 @@ profiles:
 	for _, p := range o.Profiles[0].Plugins {
 		plugins = append(plugins, fmt.Sprint(p.Name(), "=", p.Weight))
 	}
-	const want = "NodeUnschedulable=0 NodeName=0 TaintToleration=7 NodeAffinity=0 NodePorts=0 NodeResourcesFit=1 VolumeRestrictions=0 NodeVolumeLimits=0 VolumeBinding=0 VolumeZone=0 PodTopologySpread=1 InterPodAffinity=2 DynamicResources=2 NodeResourcesBalancedAllocation=1"
+	const want = "NodeUnschedulable=0 NodeName=0 TaintToleration=7 NodeAffinity=0 NodePorts=0 NodeResourcesFit=1 VolumeRestrictions=0 NodeVolumeLimits=0 VolumeBinding=0 VolumeZone=0 PodTopologySpread=1 InterPodAffinity=2 DynamicResources=2 NodeResourcesBalancedAllocation=1 NodeDeclaredFeatures=0"
 	if got := strings.Join(plugins, " "); got != want {
 		t.Errorf("plugins\n%s\nwant\n%s", got, want)
 	}

@@ -72,11 +72,11 @@ func play(t *testing.T, file string) {
 
 // player understands:
 //
-//	add-node NAME [cpu=4] [memory=8Gi] [pods=110] [labels=k:v,…] [taints=k:v:Effect,…] [unschedulable] [image=name:MiB]
+//	add-node NAME [cpu=4] [memory=8Gi] [pods=110] [labels=k:v,…] [taints=k:v:Effect,…] [unschedulable] [image=name:MiB] [feature=]
 //	remove-node NAME
 //	add-pod NAME [cpu=] [memory=] [priority=] [selector=k:v] [prefer=k:v] [pin=NODE] [tolerate=k] [port=80] [image=] [gated] [node=NAME] [never-preempt]
 //		[namespace=] [labels=k:v] [spread=TOPOLOGY] [spread-soft=TOPOLOGY] [near=TOPOLOGY/k:v] [far=TOPOLOGY/k:v] [namespaces=k:v]
-//		[start=SECONDS] [nominated=NODE]
+//		[start=SECONDS] [nominated=NODE] [restarts-all]
 //	delete-pod NAME
 //	budget NAME allowed=N labels=k:v
 //	service NAME labels=k:v
@@ -268,6 +268,7 @@ func testNode(name string, args map[string]string) *v1.Node {
 	if gpus := args["gpus"]; gpus != "" {
 		n.Status.Allocatable["example.com/gpu"] = resource.MustParse(gpus)
 	}
+	n.Status.DeclaredFeatures = strings.Fields(args["feature"])
 	_, n.Spec.Unschedulable = args["unschedulable"]
 	for _, taint := range strings.Split(args["taints"], ",") {
 		if part := strings.Split(taint, ":"); len(part) == 3 {
@@ -308,6 +309,9 @@ func testPod(name string, args map[string]string) *v1.Pod {
 	}
 	if port, err := strconv.ParseInt(args["port"], 10, 32); err == nil {
 		c.Ports = []v1.ContainerPort{{HostPort: int32(port), ContainerPort: int32(port), Protocol: v1.ProtocolTCP}}
+	}
+	if _, ok := args["restarts-all"]; ok {
+		c.RestartPolicyRules = []v1.ContainerRestartRule{{Action: v1.ContainerRestartRuleActionRestartAllContainers}}
 	}
 	p.Spec.Containers = []v1.Container{c}
 	if args["claims"] != "" {

@@ -1,6 +1,8 @@
 package framework
 
 import (
+	"slices"
+
 	v1 "k8s.io/api/core/v1"
 )
 
@@ -42,6 +44,8 @@ const (
 	ResourceClaimChanged
 	// PodGroupChanged: a group of pods is new, or needs another number.
 	PodGroupChanged
+	// NodeFeatures: a node declares other features.
+	NodeFeatures
 )
 
 // Event is one change that may make waiting pods schedulable.
@@ -71,6 +75,8 @@ func (e Event) Label() string {
 		return "NodeAllocatableChange"
 	case e.Kind&NodeLabel != 0:
 		return "NodeLabelChange"
+	case e.Kind&NodeFeatures != 0:
+		return "NodeDeclaredFeatureChange"
 	case e.Kind&PodGone != 0:
 		return "AssignedPodDelete"
 	case e.Kind&PodAssigned != 0:
@@ -115,6 +121,9 @@ func NodeEvent(old, node *v1.Node) (e Event, ok bool) {
 	}
 	if old.Spec.Unschedulable != node.Spec.Unschedulable || !equalTaints(old.Spec.Taints, node.Spec.Taints) {
 		e.Kind |= NodeTaint
+	}
+	if !slices.Equal(old.Status.DeclaredFeatures, node.Status.DeclaredFeatures) {
+		e.Kind |= NodeFeatures
 	}
 	return e, e.Kind != 0
 }

@@ -53,7 +53,7 @@ func (n *Node) withObject(object *v1.Node) *Node {
 func (n *Node) sameForPlugins(o *v1.Node) bool {
 	a := n.Object
 	return a.UID == o.UID && a.Spec.Unschedulable == o.Spec.Unschedulable &&
-		maps.Equal(a.Labels, o.Labels) &&
+		maps.Equal(a.Labels, o.Labels) && slices.Equal(a.Status.DeclaredFeatures, o.Status.DeclaredFeatures) &&
 		equality.Semantic.DeepEqual(a.Spec.Taints, o.Spec.Taints) &&
 		n.Allocatable.Equal(NewResources(o.Status.Allocatable)) &&
 		slices.EqualFunc(a.Status.Images, o.Status.Images, func(x, y v1.ContainerImage) bool {

@@ -22,5 +22,6 @@ func All() []framework.Weighted {
 		{Plugin: DefaultPreemption{}},
 		{Plugin: NodeResourcesBalancedAllocation{}, Weight: 1},
 		{Plugin: ImageLocality{}, Weight: 1},
+		{Plugin: NodeDeclaredFeatures{}},
 	}
 }
