@@ -12,6 +12,7 @@ import (
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
@@ -107,6 +108,9 @@ func defaultStatefulSet(s statefulSet) {
 		if r.Partition == nil {
 			r.Partition = ptr.To[int32](0)
 		}
+		if r.MaxUnavailable == nil && kind.GateOn(kind.MaxUnavailableStatefulSet) {
+			r.MaxUnavailable = ptr.To(intstr.FromInt32(1))
+		}
 	}
 	if spec.PersistentVolumeClaimRetentionPolicy == nil {
 		spec.PersistentVolumeClaimRetentionPolicy = &appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{}
@@ -127,7 +131,7 @@ func defaultStatefulSet(s statefulSet) {
 // dropMaxUnavailable drops what is behind a gate (MaxUnavailableStatefulSet).
 func dropMaxUnavailable(s, old *appsv1.StatefulSetSpec) {
 	used := old != nil && old.UpdateStrategy.RollingUpdate != nil && old.UpdateStrategy.RollingUpdate.MaxUnavailable != nil
-	if r := s.UpdateStrategy.RollingUpdate; r != nil && !used {
+	if r := s.UpdateStrategy.RollingUpdate; r != nil && !used && !kind.GateOn(kind.MaxUnavailableStatefulSet) {
 		r.MaxUnavailable = nil
 	}
 }

@@ -8,6 +8,9 @@ import (
 // GenericWorkload is the gate of Workloads and PodGroups, and of pods that are in one (KEP-4671).
 const GenericWorkload = "GenericWorkload"
 
+// MaxUnavailableStatefulSet is the gate of rolling updates that take several pods at once (KEP-961).
+const MaxUnavailableStatefulSet = "MaxUnavailableStatefulSet"
+
 // GateOn tells whether one of Kubernetes' feature gates is on that are off by default. All
 // clusters of a process have the same; one that nobody set is off.
 func GateOn(name string) bool {

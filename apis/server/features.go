@@ -37,7 +37,7 @@ const gangScheduling featuregate.Feature = "GangScheduling"
 // CheckGates refuses gates that are set to another value than what this program
 // does; those of ours it carries out, beside those that all programs of a cluster get.
 func CheckGates(gate featuregate.MutableVersionedFeatureGate, ours ...featuregate.Feature) error {
-	ours = append([]featuregate.Feature{kind.GenericWorkload, gangScheduling}, ours...)
+	ours = append([]featuregate.Feature{kind.GenericWorkload, gangScheduling, kind.MaxUnavailableStatefulSet}, ours...)
 	var other []string
 	for name, specs := range kubernetesGates() {
 		if on := gate.Enabled(name); gate.ExplicitlySet(name) && on != specs[0].Default && !slices.Contains(ours, name) {

@@ -113,7 +113,7 @@ func TestNoGateIsTakenInVain(t *testing.T) {
 		if err := set(line); err != nil {
 			t.Errorf("%s: %v", line, err)
 		}
-		if name == "GenericWorkload" || name == "GangScheduling" { // what they turn on is here
+		if name == "GenericWorkload" || name == "GangScheduling" || name == "MaxUnavailableStatefulSet" { // what they turn on is here
 			continue
 		}
 		if err := set(other); err == nil || !strings.Contains(err.Error(), name) {
