@@ -99,6 +99,9 @@ func (r *Deployment) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err != nil {
 		return reconcile.Result{}, err
 	}
+	if to, asked := rollbackTo(d); asked {
+		return reconcile.Result{}, r.rollback(ctx, d, sets, to)
+	}
 	status, err := r.step(ctx, &cached, d, sets)
 	if status != nil {
 		d.Status = *status

@@ -215,3 +215,24 @@ func TestDeploymentHashCollision(t *testing.T) {
 		t.Errorf("no other name was tried: %s", got)
 	}
 }
+
+func TestDeploymentRollbackByAnnotation(t *testing.T) {
+	d := testDeployment(1)
+	w, r := deploymentWorld(t, d)
+	rollout(t, w, r)
+	setImage(w, d, "v2")
+	rollout(t, w, r)
+	for _, c := range []struct{ to, event, sizes string }{
+		{"7", "Warning DeploymentRollbackRevisionNotFound", "v1=0(r1) v2=1(r2)"},
+		{"2", "Warning DeploymentRollbackTemplateUnchanged", "v1=0(r1) v2=1(r2)"},
+		{"0", `Normal DeploymentRollback Rolled back deployment "web" to revision 1`, "v1=1(r3) v2=0(r2)"},
+	} {
+		controltest.Update(w, d, func(d *appsv1.Deployment) { d.Annotations[appsv1.DeprecatedRollbackTo] = c.to })
+		if got := w.Run(r); strings.Count(got, c.event) != 1 {
+			t.Errorf("to %s:\n%s", c.to, got)
+		}
+		if rollout(t, w, r); sizes(t, w) != c.sizes {
+			t.Errorf("to %s: %s, want %s", c.to, sizes(t, w), c.sizes)
+		}
+	}
+}

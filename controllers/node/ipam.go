@@ -90,7 +90,7 @@ func (r *IPAM) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 	}
 	if len(node.Spec.PodCIDRs) > 0 {
 		if !r.adopt(ctx, node) {
-			r.notAvailable(node)
+			r.record(node, reasonCIDRNotAvailable)
 		}
 		return ctrl.Result{}, nil
 	}
@@ -100,7 +100,7 @@ func (r *IPAM) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 
 	cidrs, err := r.pools.allocate(node.Name)
 	if err != nil {
-		r.notAvailable(node)
+		r.record(node, reasonCIDRNotAvailable)
 		// The workqueue's backoff asks again; a released subnet then serves.
 		return ctrl.Result{}, fmt.Errorf("node %s: %w; widen --cluster-cidr or raise --node-cidr-mask-size", node.Name, err)
 	}
@@ -117,6 +117,7 @@ func (r *IPAM) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, er
 			r.pools.release(req.Name)
 			return ctrl.Result{}, nil
 		}
+		r.record(node, "CIDRAssignmentFailed")
 		return ctrl.Result{}, fmt.Errorf("setting spec.podCIDRs of node %s: %w", node.Name, err)
 	}
 	klog.FromContext(ctx).V(2).Info("Gave node its pod subnets", "node", node.Name, "podCIDRs", node.Spec.PodCIDRs)
@@ -142,10 +143,9 @@ func (r *IPAM) adoptAll(ctx context.Context) error {
 	})
 }
 
-func (r *IPAM) notAvailable(node *corev1.Node) {
+func (r *IPAM) record(node *corev1.Node, reason string) {
 	if r.recorder != nil {
-		r.recorder.Eventf(node, nil, corev1.EventTypeNormal, reasonCIDRNotAvailable, reasonCIDRNotAvailable,
-			"Node %s status is now: %s", node.Name, reasonCIDRNotAvailable)
+		r.recorder.Eventf(node, nil, corev1.EventTypeNormal, reason, reason, "Node %s status is now: %s", node.Name, reason)
 	}
 }
 

@@ -252,8 +252,13 @@ func TestIPAMRepeatsTheSameAllocation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	recorder := events.NewFakeRecorder(10)
+	r.recorder = recorder
 	if err := reconcile(t, r, "a"); !apierrors.IsTimeout(err) {
 		t.Fatalf("want the timeout, got %v", err)
+	}
+	if len(recorder.Events) != 1 || <-recorder.Events != "Normal CIDRAssignmentFailed Node a status is now: CIDRAssignmentFailed" {
+		t.Error("no event tells of it")
 	}
 	fail = false
 	for _, n := range []string{"b", "a"} {
