@@ -111,11 +111,11 @@ func (r *whatIfREST) complete(ctx context.Context, namespace string, i int, set 
 		set.Template.Spec = pod.Spec
 		return nil
 	}
-	pod.Namespace, pod.Name, pod.GenerateName = "", "", set.Name+"-"
+	pod.Namespace, pod.Name, pod.GenerateName, pod.OwnerReferences = "", "", set.Name+"-", nil
 	made, err := r.d.Client.CoreV1().Pods(cmp.Or(set.Namespace, namespace)).Create(ctx, pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	if err != nil {
 		return apierrors.NewBadRequest(fmt.Sprintf("pods %s: %v", set.Name, err))
 	}
-	set.Template.ObjectMeta, set.Template.Spec = metav1.ObjectMeta{Labels: made.Labels, Annotations: made.Annotations}, made.Spec
+	set.Template.ObjectMeta, set.Template.Spec = metav1.ObjectMeta{Labels: made.Labels, Annotations: made.Annotations, OwnerReferences: set.Template.OwnerReferences}, made.Spec
 	return nil
 }

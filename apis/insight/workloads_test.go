@@ -15,6 +15,7 @@ func TestPodsOf(t *testing.T) {
 		`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 0}}`:                                                           "web 0 0 0",
 		`{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: 2, volumeClaimTemplates: [{metadata: {name: data}}]}}`:         "db 2 0 1",
 		`{apiVersion: batch/v1, kind: Job, metadata: {name: job}, spec: {parallelism: 9, completions: 4, template: {spec: {containers: [{name: c}]}}}}`: "job 4 1 0",
+		`{apiVersion: batch/v1, kind: Job, metadata: {name: job}, spec: {suspend: true}}`:                                                               "job 0 0 0",
 		`{apiVersion: v1, kind: Pod, metadata: {name: one}, spec: {containers: [{name: c}, {name: d}]}}`:                                                "one 1 2 0",
 		`{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: d}}`:                                                                                   "apps/v1 DaemonSet: give a Deployment, ReplicaSet, StatefulSet, Job or Pod, of its stable version",
 		`{apiVersion: apps/v1, kind: Deployment, spec: {replicas: many}}`:                                                                               "json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32",

@@ -38086,7 +38086,7 @@ func schema_proa_apis_insight_v1alpha1_WhatIfSpec(ref common.ReferenceCallback) 
 							},
 						},
 						SchemaProps: spec.SchemaProps{
-							Description: "Workloads are Deployments, ReplicaSets, StatefulSets, Jobs or Pods as they would be applied; the pods that they make are added after Pods. Claims that a StatefulSet makes are not considered.",
+							Description: "Workloads are Deployments, ReplicaSets, StatefulSets, Jobs or Pods as they would be applied; the pods that they make are added after Pods. All claims of a StatefulSet count as new ones.",
 							Type:        []string{"array"},
 							Items: &spec.SchemaOrArray{
 								Schema: &spec.Schema{

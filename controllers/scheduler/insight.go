@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	v1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"proa.dev/proa/apis/insight/v1alpha1"
@@ -105,11 +108,30 @@ func (s *Scheduler) WhatIf(ctx context.Context, namespace string, spec v1alpha1.
 		}
 		return nil
 	}
-	return insight.WhatIf(ctx, insight.Question{WhatIfSpec: spec, Namespace: namespace, Plugins: plugins, PodOf: func(namespace, name string) *v1.Pod {
+	return insight.WhatIf(ctx, insight.Question{WhatIfSpec: spec, Namespace: namespace, Plugins: plugins, TemplateOf: s.templates(ctx), PodOf: func(namespace, name string) *v1.Pod {
 		var pod v1.Pod
 		if s.cache.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &pod) != nil {
 			return nil
 		}
 		return &pod
 	}}, cluster)
+}
+
+// templates reads templates of claims for one question, each once. A scheduler that runs alone asks
+// the API, which may refuse: upstream's role does not cover them, and an informer would wait for ever.
+func (s *Scheduler) templates(ctx context.Context) func(namespace, name string) (*resourcev1.ResourceClaimTemplate, error) {
+	known := map[client.ObjectKey]func() (*resourcev1.ResourceClaimTemplate, error){}
+	return func(namespace, name string) (*resourcev1.ResourceClaimTemplate, error) {
+		key := client.ObjectKey{Namespace: namespace, Name: name}
+		if known[key] == nil {
+			known[key] = sync.OnceValues(func() (*resourcev1.ResourceClaimTemplate, error) {
+				if s.ownCache {
+					return s.client.ResourceV1().ResourceClaimTemplates(namespace).Get(ctx, name, metav1.GetOptions{})
+				}
+				template := &resourcev1.ResourceClaimTemplate{}
+				return template, s.cache.Get(ctx, key, template)
+			})
+		}
+		return known[key]()
+	}
 }

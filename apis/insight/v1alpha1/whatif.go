@@ -23,7 +23,7 @@ type WhatIfSpec struct {
 	// +listType=atomic
 	Pods []PodSet `json:"pods,omitempty"`
 	// Workloads are Deployments, ReplicaSets, StatefulSets, Jobs or Pods as they would be applied; the
-	// pods that they make are added after Pods. Claims that a StatefulSet makes are not considered.
+	// pods that they make are added after Pods. All claims of a StatefulSet count as new ones.
 	// +listType=atomic
 	Workloads []runtime.RawExtension `json:"workloads,omitempty"`
 	// AddNodes are added, ChangeNodes changed.

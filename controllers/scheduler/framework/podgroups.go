@@ -51,6 +51,9 @@ func (c *Cluster) SetPodGroup(name types.NamespacedName, g *PodGroup) {
 // PodGroup returns a group, nil if there is none of that name.
 func (c *Cluster) PodGroup(name types.NamespacedName) *PodGroup { return c.groups.known[name] }
 
+// HasPodGroups tells whether there is any group.
+func (c *Cluster) HasPodGroups() bool { return len(c.groups.known) > 0 }
+
 // Join counts a pod, placed or not, among those of the group that it names.
 func (c *Cluster) Join(pod *v1.Pod) {
 	name, ok := GroupOf(pod)

@@ -210,6 +210,25 @@ func (s *Storage) Class(name string) *storagev1.StorageClass {
 	return o
 }
 
+// DefaultClass is the name of the class that admission gives to claims without one: the newest of
+// those that say so, empty if none does. It looks at every object.
+func (s *Storage) DefaultClass() string {
+	var best *storagev1.StorageClass
+	for _, o := range s.objects {
+		c, ok := o.(*storagev1.StorageClass)
+		if !ok || c.Annotations["storageclass.kubernetes.io/is-default-class"] != "true" && c.Annotations["storageclass.beta.kubernetes.io/is-default-class"] != "true" {
+			continue
+		}
+		if best == nil || cmp.Or(c.CreationTimestamp.Compare(best.CreationTimestamp.Time), cmp.Compare(best.Name, c.Name)) > 0 {
+			best = c
+		}
+	}
+	if best == nil {
+		return ""
+	}
+	return best.Name
+}
+
 // CSINode returns what CSI drivers say of a node, nil if none does.
 func (s *Storage) CSINode(name string) *storagev1.CSINode {
 	o, _ := s.objects[storageKey{kind: csiNodeKind, name: name}].(*storagev1.CSINode)

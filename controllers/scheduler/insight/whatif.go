@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"proa.dev/proa/apis/insight/v1alpha1"
 	"proa.dev/proa/controllers/scheduler/framework"
@@ -24,6 +25,8 @@ type Question struct {
 	Namespace string // of pods that name none
 	// PodOf returns a pod of the cluster, nil if it is gone.
 	PodOf func(namespace, name string) *v1.Pod
+	// TemplateOf returns a template for claims of devices.
+	TemplateOf func(namespace, name string) (*resourcev1.ResourceClaimTemplate, error)
 	// Plugins are those of a scheduler's name, nil if it is not ours; "" is the first.
 	Plugins func(scheduler string) []framework.Weighted
 }
@@ -34,51 +37,119 @@ const mostPods, mostNodes = 20000, 20000
 
 // trial is a question being answered on a copy of the cluster.
 type trial struct {
-	plugins func(scheduler string) []framework.Weighted
-	cluster *framework.Cluster
-	engines map[string]*placement.Engine // by scheduler; nil for others' than ours
-	made    int                          // pods and nodes, for their names
-	status  v1alpha1.WhatIfStatus
-	placed  map[v1alpha1.PlacedPods]int32
-	pending map[v1alpha1.PendingPods]int32
-	order   []v1alpha1.PendingPods
+	Question
+	// failed are gangs that turned out not to fit, with the reason; refused is the last reason of each group.
+	failed, refused map[types.NamespacedName]string
+	cluster         *framework.Cluster
+	engines         map[string]*placement.Engine // by scheduler; nil for others' than ours
+	defaultClass    string                       // of claims
+	made            int                          // pods and nodes, for their names
+	status          v1alpha1.WhatIfStatus
+	placed          map[v1alpha1.PlacedPods]int32
+	pending         map[v1alpha1.PendingPods]int32
+	order           []v1alpha1.PendingPods
 }
 
 // WhatIf answers a question. The cluster is the caller's copy.
 func WhatIf(ctx context.Context, q Question, cluster *framework.Cluster) (v1alpha1.WhatIfStatus, error) {
-	t := &trial{plugins: q.Plugins, cluster: cluster, engines: map[string]*placement.Engine{}, placed: map[v1alpha1.PlacedPods]int32{}, pending: map[v1alpha1.PendingPods]int32{}}
-	t.status.Before = use(cluster)
-	homeless, err := t.changeNodes(q)
-	if err != nil {
-		return t.status, err
-	}
-	for _, p := range homeless {
-		t.place(ctx, p.Namespace+"/"+p.Name, p)
-	}
-	total := 0
-	for i := range q.Pods {
-		set := &q.Pods[i]
-		count := max(1, int(set.Count))
-		if total += count; total > mostPods {
-			return t.status, fmt.Errorf("spec.pods: more than %d pods; ask for fewer at a time", mostPods)
+	failed := map[types.NamespacedName]string{}
+	for {
+		t := &trial{
+			Question: q, cluster: cluster, failed: failed, refused: map[types.NamespacedName]string{},
+			engines: map[string]*placement.Engine{}, placed: map[v1alpha1.PlacedPods]int32{}, pending: map[v1alpha1.PendingPods]int32{},
 		}
-		for range count {
-			pod := &v1.Pod{ObjectMeta: *set.Template.ObjectMeta.DeepCopy(), Spec: *set.Template.Spec.DeepCopy()}
-			pod.Namespace = cmp.Or(set.Namespace, q.Namespace, metav1.NamespaceDefault)
-			t.made++
-			pod.Name, pod.UID = fmt.Sprintf("%s-%d", set.Name, t.made), types.UID(fmt.Sprintf("what-if-%d", t.made))
-			t.place(ctx, set.Name, pod)
+		if cluster.HasPodGroups() { // what a gang did that does not fit is undone by beginning anew
+			t.cluster = cluster.Clone()
+		}
+		if again, err := t.run(ctx); !again || err != nil {
+			return t.status, err
+		}
+	}
+}
+
+// newcomer is a pod to place, with what the answer calls it.
+type newcomer struct {
+	set string
+	pod *v1.Pod
+}
+
+// run answers the question, unless one more gang has failed.
+func (t *trial) run(ctx context.Context) (again bool, err error) {
+	t.status.Before, t.defaultClass = use(t.cluster), t.cluster.Storage().DefaultClass()
+	all, err := t.newcomers()
+	if err != nil {
+		return false, err
+	}
+	t.cluster.Devices().Together(true) // nobody writes claims here, so nobody waits for that
+	for _, n := range all {
+		t.cluster.Join(n.pod)
+	}
+	for _, n := range all {
+		if ctx.Err() != nil {
+			return false, ctx.Err() // nobody waits for the answer
+		}
+		node, reason := t.place(n.pod)
+		if node != "" {
+			t.placed[v1alpha1.PlacedPods{Pods: n.set, Node: node}]++
+			continue
+		}
+		t.wait(n.set, reason)
+		if name, ok := framework.GroupOf(n.pod); ok && t.placesGangs(n.pod) {
+			t.refused[name] = reason
+		}
+	}
+	for _, n := range all {
+		name, _ := framework.GroupOf(n.pod)
+		if g := t.cluster.PodGroup(name); g != nil && t.refused[name] != "" && t.failed[name] == "" && t.cluster.Placed(name) < g.MinCount {
+			t.failed[name] = "pod group is unschedulable: " + t.refused[name]
+			return true, nil
 		}
 	}
 	t.finish()
-	return t.status, ctx.Err()
+	return false, nil
+}
+
+func (t *trial) placesGangs(pod *v1.Pod) bool {
+	return slices.ContainsFunc(t.Plugins(pod.Spec.SchedulerName), func(w framework.Weighted) bool { return w.Name() == "GangScheduling" })
+}
+
+// newcomers changes the nodes, and returns the pods that leave them and those that are added.
+func (t *trial) newcomers() (all []newcomer, err error) {
+	homeless, err := t.changeNodes()
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(homeless, func(a, b *v1.Pod) int { return cmp.Compare(corev1helpers.PodPriority(b), corev1helpers.PodPriority(a)) })
+	for _, p := range homeless {
+		all = append(all, newcomer{p.Namespace + "/" + p.Name, p})
+	}
+	total := 0
+	for i := range t.Pods {
+		set := t.Pods[i].DeepCopy()
+		count := max(1, int(set.Count))
+		if total += count; total > mostPods {
+			return nil, fmt.Errorf("spec.pods: more than %d pods; ask for fewer at a time", mostPods)
+		}
+		set.Template.Namespace = cmp.Or(set.Namespace, t.Namespace, metav1.NamespaceDefault)
+		if o := metav1.GetControllerOfNoCopy(&set.Template); o != nil && o.UID == "" { // it comes with its pods, and has them spread
+			o.Name = fmt.Sprintf("what-if/%d", i)
+			t.cluster.SetController(o.Kind, set.Template.Namespace, o.Name, &metav1.LabelSelector{MatchLabels: set.Template.Labels})
+		}
+		for range count {
+			pod := &v1.Pod{ObjectMeta: set.Template.ObjectMeta, Spec: set.Template.Spec} // they share what it points to
+			t.made++
+			pod.Name, pod.UID = fmt.Sprintf("%s-%d", set.Name, t.made), types.UID(fmt.Sprintf("what-if-%d", t.made))
+			all = append(all, newcomer{set.Name, pod})
+		}
+	}
+	return all, nil
 }
 
 // engine returns that of a scheduler, nil if it is not ours.
 func (t *trial) engine(scheduler string) *placement.Engine {
 	e, ok := t.engines[scheduler]
 	if !ok {
-		if plugins := t.plugins(scheduler); plugins != nil {
+		if plugins := t.Plugins(scheduler); plugins != nil {
 			e = placement.New(plugins, t.cluster, rand.New(rand.NewPCG(1, 1)))
 		}
 		t.engines[scheduler] = e
@@ -93,15 +164,20 @@ func (t *trial) wait(set, reason string) {
 	}
 }
 
-// place does what the scheduler would do with a pod.
-func (t *trial) place(ctx context.Context, set string, pod *v1.Pod) {
-	if ctx.Err() != nil {
-		return // nobody waits for the answer
-	}
+// place does what the scheduler would do with a pod; it returns its node, or why it waits.
+func (t *trial) place(pod *v1.Pod) (node, reason string) {
 	engine := t.engine(pod.Spec.SchedulerName)
-	if engine == nil {
-		t.wait(set, "it waits for a scheduler called "+pod.Spec.SchedulerName)
-		return
+	switch group, _ := framework.GroupOf(pod); {
+	case engine == nil:
+		return "", "it waits for a scheduler called " + pod.Spec.SchedulerName
+	case len(pod.Spec.SchedulingGates) > 0:
+		return "", "it waits until its scheduling gates are taken away"
+	case t.failed[group] != "":
+		return "", t.failed[group]
+	}
+	t.claimVolumes(pod)
+	if err := t.claimDevices(pod); err != nil {
+		return "", err.Error()
 	}
 	pending := framework.NewPending(pod)
 	shape := engine.Shape(pending)
@@ -109,17 +185,26 @@ func (t *trial) place(ctx context.Context, set string, pod *v1.Pod) {
 	if fit != nil {
 		p := engine.Preempt(pending, shape, fit)
 		if p == nil {
-			t.wait(set, fit.Error())
-			return
+			return "", fit.Error()
 		}
-		for _, v := range p.Victims {
-			t.cluster.RemovePod(v.UID)
-			t.status.Evicted = append(t.status.Evicted, v.Namespace+"/"+v.Name)
+		for _, victim := range p.Victims {
+			for _, v := range t.cluster.Companions(victim) {
+				t.cluster.RemovePod(v.UID)
+				t.status.Evicted = append(t.status.Evicted, v.Namespace+"/"+v.Name)
+			}
 		}
 		found.Node = p.Node
 	}
+	i, _ := t.cluster.Index(found.Node)
+	for _, plugin := range t.Plugins(pod.Spec.SchedulerName) {
+		if r, ok := plugin.Plugin.(framework.Reserver); ok {
+			if _, err := r.Reserve(pending, t.cluster.At(i), t.cluster); err != nil {
+				return "", err.Error()
+			}
+		}
+	}
 	t.cluster.SetPod(pending.Pod, found.Node)
-	t.placed[v1alpha1.PlacedPods{Pods: set, Node: found.Node}]++
+	return found.Node, ""
 }
 
 func (t *trial) finish() {
@@ -136,147 +221,6 @@ func (t *trial) finish() {
 		t.status.Pending = append(t.status.Pending, key)
 	}
 	t.status.After = use(t.cluster)
-}
-
-// changeNodes does what is asked of nodes and returns the pods that have to go elsewhere.
-func (t *trial) changeNodes(q Question) (homeless []*v1.Pod, err error) {
-	find := func(field string, i int, name string) (*framework.Node, error) {
-		if k, ok := t.cluster.Index(name); ok {
-			return t.cluster.At(k), nil
-		}
-		return nil, fmt.Errorf("spec.%s[%d]: there is no node %q", field, i, name)
-	}
-	total := 0
-	for i := range q.AddNodes {
-		set := &q.AddNodes[i]
-		count := max(1, int(set.Count))
-		if total += count; total > mostNodes {
-			return nil, fmt.Errorf("spec.addNodes: more than %d nodes; ask for fewer", mostNodes)
-		}
-		var like *v1.Node
-		if set.Like != "" {
-			n, err := find("addNodes", i, set.Like)
-			if err != nil {
-				return nil, err
-			}
-			like = n.Object
-		}
-		for range count {
-			t.made++
-			t.cluster.SetNode(newNode(fmt.Sprintf("new-%d", t.made), like, set))
-		}
-	}
-	for i, change := range q.ChangeNodes {
-		n, err := find("changeNodes", i, change.Name)
-		if err != nil {
-			return nil, err
-		}
-		object := n.Object.DeepCopy()
-		set(object, change.Labels, change.Allocatable)
-		t.cluster.SetNode(object)
-	}
-	for field, names := range map[string][]string{"cordonNodes": q.CordonNodes, "drainNodes": q.DrainNodes} {
-		for i, name := range names {
-			n, err := find(field, i, name)
-			if err != nil {
-				return nil, err
-			}
-			object := n.Object.DeepCopy()
-			object.Spec.Unschedulable = true
-			t.cluster.SetNode(object)
-		}
-	}
-	for _, name := range q.DrainNodes {
-		n, _ := find("drainNodes", 0, name)
-		homeless = append(homeless, t.drain(q, n)...)
-	}
-	for i, name := range q.RemoveNodes {
-		n, err := find("removeNodes", i, name)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range n.Pods {
-			t.cluster.RemovePod(p.UID)
-			if pod := q.PodOf(p.Namespace, p.Name); pod != nil && owner(pod) != "" && owner(pod) != "DaemonSet" && owner(pod) != "Node" {
-				homeless = append(homeless, again(pod))
-			}
-		}
-		t.cluster.RemoveNode(name)
-	}
-	return homeless, nil
-}
-
-// drain evicts a node's pods as kubectl does it without further flags but --ignore-daemonsets.
-func (t *trial) drain(q Question, n *framework.Node) (homeless []*v1.Pod) {
-	over := t.cluster.OverBudget(n.Pods)
-	for i, p := range n.Pods {
-		pod, reason := q.PodOf(p.Namespace, p.Name), ""
-		switch {
-		case pod == nil, owner(pod) == "DaemonSet", owner(pod) == "Node":
-			continue
-		case owner(pod) == "":
-			reason = "no controller would make it anew (--force)"
-		case slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.EmptyDir != nil }):
-			reason = "it has local data in an emptyDir (--delete-emptydir-data)"
-		case over[i]:
-			reason = "its PodDisruptionBudget does not allow it now"
-		}
-		if reason != "" {
-			t.status.Blocked = append(t.status.Blocked, v1alpha1.BlockedPod{Pod: p.Namespace + "/" + p.Name, Node: n.Name(), Reason: reason})
-			continue
-		}
-		t.cluster.RemovePod(p.UID)
-		homeless = append(homeless, again(pod))
-	}
-	return homeless
-}
-
-// owner is the kind of a pod's controller.
-func owner(pod *v1.Pod) string {
-	if ref := metav1.GetControllerOfNoCopy(pod); ref != nil {
-		return ref.Kind
-	}
-	return ""
-}
-
-// again is the pod that a controller makes in place of one that went. Its UID stays: claims of
-// ephemeral volumes go by that.
-func again(pod *v1.Pod) *v1.Pod {
-	next := pod.DeepCopy()
-	next.Spec.NodeName, next.Status, next.DeletionTimestamp = "", v1.PodStatus{}, nil
-	return next
-}
-
-func newNode(name string, like *v1.Node, s *v1alpha1.NodeSet) *v1.Node {
-	node := &v1.Node{}
-	if like != nil {
-		node = like.DeepCopy()
-	}
-	node.Name, node.UID, node.Spec.Unschedulable = name, types.UID("what-if-"+name), false
-	set(node, s.Labels, s.Allocatable)
-	set(node, map[string]string{v1.LabelHostname: name}, nil)
-	if s.Taints != nil {
-		node.Spec.Taints = s.Taints
-	}
-	if _, ok := node.Status.Allocatable[v1.ResourcePods]; !ok {
-		set(node, nil, v1.ResourceList{v1.ResourcePods: resource.MustParse("110")})
-	}
-	return node
-}
-
-func set(node *v1.Node, labels map[string]string, allocatable v1.ResourceList) {
-	if node.Labels == nil {
-		node.Labels = map[string]string{}
-	}
-	for key, value := range labels {
-		if node.Labels[key] = value; value == "" {
-			delete(node.Labels, key)
-		}
-	}
-	if node.Status.Allocatable == nil {
-		node.Status.Allocatable = v1.ResourceList{}
-	}
-	maps.Copy(node.Status.Allocatable, allocatable)
 }
 
 // use sums up what all nodes offer and their pods ask for.
