@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"proa.dev/proa/controllers/scheduler/queue"
 )
 
 // metrics has upstream's names, labels and buckets.
@@ -18,7 +20,7 @@ type metrics struct {
 	victims     prometheus.Histogram
 }
 
-func newMetrics(registerer prometheus.Registerer, counts func() map[string]int) (*metrics, error) {
+func newMetrics(registerer prometheus.Registerer, counts func() (map[string]int, map[queue.Entry]int)) (*metrics, error) {
 	m := &metrics{
 		attempts: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "scheduler_schedule_attempts_total",
@@ -90,7 +92,9 @@ func (m *metrics) observe(a *attempt, result string, took time.Duration) {
 
 // pendingCollector reads the queue's lengths when asked, so that nothing is
 // counted while nobody looks.
-type pendingCollector struct{ counts func() map[string]int }
+type pendingCollector struct {
+	counts func() (map[string]int, map[queue.Entry]int)
+}
 
 func pendingDesc() *prometheus.Desc {
 	return prometheus.NewDesc("scheduler_pending_pods",
@@ -98,13 +102,24 @@ func pendingDesc() *prometheus.Desc {
 		[]string{"queue"}, nil)
 }
 
+func incomingDesc() *prometheus.Desc {
+	return prometheus.NewDesc("scheduler_queue_incoming_pods_total", "Number of pods added to scheduling queues by event and queue type.", []string{"queue", "event"}, nil)
+}
+
 // Describe implements prometheus.Collector.
-func (c pendingCollector) Describe(ch chan<- *prometheus.Desc) { ch <- pendingDesc() }
+func (c pendingCollector) Describe(ch chan<- *prometheus.Desc) {
+	ch <- pendingDesc()
+	ch <- incomingDesc()
+}
 
 // Collect implements prometheus.Collector.
 func (c pendingCollector) Collect(ch chan<- prometheus.Metric) {
+	pending, incoming := c.counts()
+	for by, n := range incoming {
+		ch <- prometheus.MustNewConstMetric(incomingDesc(), prometheus.CounterValue, float64(n), by.Queue, by.Event)
+	}
 	desc := pendingDesc()
-	for name, n := range c.counts() {
+	for name, n := range pending {
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), name)
 	}
 }

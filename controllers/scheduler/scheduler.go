@@ -26,6 +26,7 @@ import (
 
 	"proa.dev/proa/apiclient"
 	"proa.dev/proa/controllers/scheduler/framework"
+	"proa.dev/proa/controllers/scheduler/queue"
 )
 
 // Manager is the scheduler's name in managed fields.
@@ -291,8 +292,8 @@ func (s *Scheduler) change(apply func(c *core, now time.Time)) {
 	}
 }
 
-func (s *Scheduler) counts() map[string]int {
+func (s *Scheduler) counts() (pending map[string]int, incoming map[queue.Entry]int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.core.queue.Counts()
+	return s.core.queue.Counts(), s.core.queue.Incoming()
 }

@@ -196,18 +196,18 @@ func TestRefusedBinding(t *testing.T) {
 	}
 	got := map[string]float64{}
 	for _, f := range families {
-		if f.GetName() == "scheduler_schedule_attempts_total" {
+		if f.GetName() == "scheduler_schedule_attempts_total" || f.GetName() == "scheduler_queue_incoming_pods_total" {
 			for _, m := range f.GetMetric() {
 				for _, l := range m.GetLabel() {
-					if l.GetName() == "result" {
+					if l.GetName() == "result" || l.GetName() == "event" {
 						got[l.GetValue()] = m.GetCounter().GetValue()
 					}
 				}
 			}
 		}
 	}
-	if got["error"] != 1 {
-		t.Errorf("attempts are %v, want 1 error", got)
+	if got["error"] != 1 || got["UnscheduledPodAdd"] != 1 || got["ScheduleAttemptFailure"] != 1 || got["BackoffComplete"] != 1 {
+		t.Errorf("attempts are %v, want 1 error and one backoff", got)
 	}
 }
 

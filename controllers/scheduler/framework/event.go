@@ -70,13 +70,13 @@ func (e Event) Label() string {
 	case e.Kind&NodeGone != 0:
 		return "NodeDelete"
 	case e.Kind&NodeTaint != 0:
-		return "NodeTaintChange"
+		return "NodeUpdateNodeTaint"
 	case e.Kind&NodeAllocatable != 0:
-		return "NodeAllocatableChange"
+		return "NodeUpdateNodeAllocatable"
 	case e.Kind&NodeLabel != 0:
-		return "NodeLabelChange"
+		return "NodeUpdateNodeLabel"
 	case e.Kind&NodeFeatures != 0:
-		return "NodeDeclaredFeatureChange"
+		return "NodeUpdateNodeDeclaredFeature"
 	case e.Kind&PodGone != 0:
 		return "AssignedPodDelete"
 	case e.Kind&PodAssigned != 0:
@@ -86,12 +86,12 @@ func (e Event) Label() string {
 	case e.Kind&NamespaceLabel != 0:
 		return "NamespaceUpdate"
 	case e.Kind&PodGroupChanged != 0:
-		return "PodGroupAdd"
+		return "scheduling.k8s.io/PodGroupAdd"
 	case e.Object != nil || e.Old != nil:
 		kind := map[EventKind]string{
-			ClaimChanged: "PersistentVolumeClaim", VolumeChanged: "PersistentVolume", ClassChanged: "StorageClass", CSINodeChanged: "CSINode",
-			CSIDriverChanged: "CSIDriver", CapacityChanged: "CSIStorageCapacity", AttachmentGone: "VolumeAttachment",
-			DeviceClassChanged: "DeviceClass", SliceChanged: "ResourceSlice", ResourceClaimChanged: "ResourceClaim",
+			ClaimChanged: "PersistentVolumeClaim", VolumeChanged: "PersistentVolume", ClassChanged: "storage.k8s.io/StorageClass", CSINodeChanged: "storage.k8s.io/CSINode",
+			CSIDriverChanged: "storage.k8s.io/CSIDriver", CapacityChanged: "storage.k8s.io/CSIStorageCapacity", AttachmentGone: "storage.k8s.io/VolumeAttachment",
+			DeviceClassChanged: "resource.k8s.io/DeviceClass", SliceChanged: "resource.k8s.io/ResourceSlice", ResourceClaimChanged: "resource.k8s.io/ResourceClaim",
 		}[e.Kind]
 		switch {
 		case e.Kind == AttachmentGone, e.Object == nil:

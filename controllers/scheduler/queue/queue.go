@@ -29,7 +29,8 @@ type Queue struct {
 	items         map[types.UID]*Item // all but those popped
 	numbers       uint64
 	gated         int
-	waiting       int       // unschedulable items
+	waiting       int // unschedulable items
+	incoming      map[Entry]int
 	flushAt       time.Time // no unschedulable item is to be flushed before; zero: there is none
 }
 
@@ -56,7 +57,7 @@ func New(plugins []framework.Weighted, options Options) *Queue {
 	}
 	q := &Queue{
 		options: options, hints: map[string][]framework.EventHint{},
-		unschedulable: map[string]*group{}, items: map[types.UID]*Item{},
+		unschedulable: map[string]*group{}, items: map[types.UID]*Item{}, incoming: map[Entry]int{},
 	}
 	for _, p := range plugins {
 		q.hints[p.Name()] = p.Events()
@@ -89,6 +90,7 @@ func (q *Queue) Add(now time.Time, pod *framework.Pending, shape string) {
 	item := q.items[pod.UID]
 	if item == nil {
 		q.put(now, &Item{Pod: pod, Shape: shape}, q.entry(pod))
+		q.count(q.entry(pod), "UnscheduledPodAdd")
 		return
 	}
 	was := item.place
@@ -103,8 +105,9 @@ func (q *Queue) Add(now time.Time, pod *framework.Pending, shape string) {
 		q.keep(item, inGated)
 	case was == inGated:
 		q.keep(item, inActive)
+		q.count(inActive, "UnscheduledPodUpdate")
 	case was == inUnschedulable && q.helps(item, framework.Event{Kind: framework.PodSelf}):
-		q.wake(now, item)
+		q.wake(now, item, "UnscheduledPodUpdate")
 	default:
 		q.keep(item, was)
 	}
@@ -135,6 +138,7 @@ func (q *Queue) Pop(now time.Time) *Item {
 		if item = q.backoff.first(); item == nil || item.failed {
 			return nil
 		}
+		q.count(inActive, "PopFromBackoffQ")
 	}
 	return q.pop(now, item)
 }
@@ -165,12 +169,14 @@ func (q *Queue) pop(now time.Time, item *Item) *Item {
 func (q *Queue) Reject(now time.Time, item *Item, rejectedBy []string) {
 	item.RejectedBy, item.failed = rejectedBy, false
 	q.put(now, item, inUnschedulable)
+	q.count(inUnschedulable, "ScheduleAttemptFailure")
 }
 
 // Fail puts back a popped pod after an error; it is tried again after its backoff.
 func (q *Queue) Fail(now time.Time, item *Item) {
 	item.RejectedBy, item.failed = nil, true
 	q.put(now, item, inBackoff)
+	q.count(inBackoff, "ScheduleAttemptFailure")
 }
 
 // Event wakes the rejected pods that the event may help, and returns their number.
@@ -190,8 +196,9 @@ func (q *Queue) Event(now time.Time, event framework.Event) int {
 		delete(q.unschedulable, key)
 		q.waiting -= len(g.items)
 		woken += len(g.items)
+		label := event.Label()
 		for _, item := range g.items {
-			q.wake(now, item)
+			q.wake(now, item, label)
 		}
 	}
 	return woken
@@ -201,7 +208,7 @@ func (q *Queue) Event(now time.Time, event framework.Event) int {
 func (q *Queue) Wake(now time.Time, uid types.UID) {
 	if item := q.items[uid]; item != nil && item.place == inUnschedulable {
 		q.take(item)
-		q.wake(now, item)
+		q.wake(now, item, "ForceActivate")
 	}
 }
 
@@ -213,6 +220,7 @@ func (q *Queue) Tick(now time.Time) {
 	for item := q.backoff.first(); item != nil && !item.readyAt(q.options).After(now); item = q.backoff.first() {
 		q.take(item)
 		q.keep(item, inActive)
+		q.count(inActive, "BackoffComplete")
 	}
 }
 
@@ -225,7 +233,7 @@ func (q *Queue) flush(now time.Time) {
 			if now.Sub(item.since) >= q.options.FlushAfter {
 				delete(g.items, uid)
 				q.waiting--
-				q.wake(now, item)
+				q.wake(now, item, "UnschedulableTimeout")
 			} else if item.since.Before(oldest) {
 				oldest = item.since
 			}
@@ -274,12 +282,13 @@ func (q *Queue) helps(item *Item, event framework.Event) bool {
 }
 
 // wake makes a rejected pod, which is in no part of the queue, ready, or lets it sit out its backoff.
-func (q *Queue) wake(now time.Time, item *Item) {
+func (q *Queue) wake(now time.Time, item *Item, event string) {
 	if item.readyAt(q.options).After(now) {
 		q.keep(item, inBackoff)
 	} else {
 		q.keep(item, inActive)
 	}
+	q.count(item.place, event)
 }
 
 // put files the item at place from now on.
