@@ -11,6 +11,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+
+	"proa.dev/proa/controllers/scheduler/framework"
 )
 
 // world is one cluster.
@@ -20,6 +22,7 @@ type world struct {
 	nodes      []*corev1.Node
 	pods       []*corev1.Pod // each on a node
 	budgets    []*policyv1.PodDisruptionBudget
+	storage    []framework.Object
 }
 
 // decision is what a scheduler thinks of a pod.
@@ -124,7 +127,7 @@ func miscounted(w *world, pod *corev1.Pod) bool {
 // withoutPreemption is the decision up to there.
 func (d *decision) withoutPreemption() *decision {
 	out := *d
-	out.message, _, _ = strings.Cut(d.message, " preemption: ")
+	out.message, _, _ = strings.Cut(d.message, " no new claims to deallocate, preemption: ")
 	out.evicted, out.evictions = "", nil
 	return &out
 }

@@ -49,11 +49,17 @@ func compare(t *testing.T, theirs *upstream, seed uint64) string {
 	for i := range d.IntN(3) {
 		w.budgets = append(w.budgets, d.budget(fmt.Sprintf("b%d", i)))
 	}
+	if seed%4 == 0 {
+		w.storage = d.storage(w.nodes)
+	}
 	for i := range d.IntN(3 * len(w.nodes)) {
-		p := d.pod(fmt.Sprintf("there-%d", i))
+		p := d.mount(w, d.pod(fmt.Sprintf("there-%d", i)))
 		p.Spec.NodeName = pick(d, w.nodes...).Name
 		if slices.ContainsFunc(w.pods, func(o *corev1.Pod) bool { return o.Spec.NodeName == p.Spec.NodeName && hasPorts(o) }) {
 			dropPorts(p) // no two pods of a node have the same
+		}
+		if w.taken(p) {
+			p.Spec.Volumes = nil
 		}
 		if d.one(10) {
 			p.DeletionTimestamp = &p.CreationTimestamp
@@ -68,7 +74,7 @@ func compare(t *testing.T, theirs *upstream, seed uint64) string {
 		if i > 0 {
 			change(d, w, mine)
 		}
-		pod := d.pod(fmt.Sprintf("new-%d", i))
+		pod := d.mount(w, d.pod(fmt.Sprintf("new-%d", i)))
 		want, err := theirs.decide(t.Context(), w, pod)
 		if err != nil {
 			t.Fatalf("seed %d: upstream: %v", seed, err)
@@ -136,7 +142,7 @@ func show(w *world, pod *corev1.Pod) string {
 		return ""
 	}
 	var b strings.Builder
-	for _, o := range []any{pod, w.nodes, w.pods, w.services, w.namespaces} {
+	for _, o := range []any{pod, w.nodes, w.pods, w.services, w.namespaces, w.storage} {
 		data, err := json.MarshalIndent(o, "", " ")
 		if err != nil {
 			return err.Error()

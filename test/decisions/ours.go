@@ -29,6 +29,9 @@ func newOurs(w *world) *ours {
 	for _, b := range w.budgets {
 		o.cluster.SetBudget(b)
 	}
+	for _, s := range w.storage {
+		o.cluster.SetStorage(s)
+	}
 	for _, n := range w.nodes {
 		o.cluster.SetNode(n)
 	}

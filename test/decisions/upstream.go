@@ -3,6 +3,7 @@ package decisions
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +11,7 @@ import (
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
+	toolscache "k8s.io/client-go/tools/cache"
 	fwk "k8s.io/kube-scheduler/framework"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config"
 	"k8s.io/kubernetes/pkg/scheduler/apis/config/latest"
@@ -18,6 +20,7 @@ import (
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/defaultpreemption"
 	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/feature"
+	"k8s.io/kubernetes/pkg/scheduler/framework/plugins/nodevolumelimits"
 	"k8s.io/kubernetes/pkg/scheduler/framework/preemption"
 	"k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 	"k8s.io/kubernetes/pkg/scheduler/metrics"
@@ -52,7 +55,8 @@ func newUpstream(ctx context.Context) (*upstream, error) {
 	u := &upstream{cluster: &snapshot{cache.NewEmptySnapshot()}, informers: informers.NewSharedInformerFactory(client, 0)}
 	u.framework, err = runtime.NewFramework(ctx, plugins.NewInTreeRegistry(), &profile,
 		runtime.WithClientSet(client), runtime.WithInformerFactory(u.informers), runtime.WithSnapshotSharedLister(u.cluster),
-		runtime.WithPodNominator(nobody{}), runtime.WithParallelism(1))
+		runtime.WithPodNominator(nobody{}), runtime.WithParallelism(1),
+		runtime.WithSharedCSIManager(nodevolumelimits.NewCSIManager(u.informers.Storage().V1().CSINodes().Lister())))
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +81,20 @@ func (u *upstream) load(w *world) error {
 	}
 	if err := core.Namespaces().Informer().GetStore().Replace(all, ""); err != nil {
 		return err
+	}
+	byType, storage := map[string][]any{}, u.informers.Storage().V1()
+	for _, o := range w.storage {
+		kind := reflect.TypeOf(o).Elem().Name()
+		byType[kind] = append(byType[kind], o)
+	}
+	for kind, informer := range map[string]toolscache.SharedIndexInformer{
+		"PersistentVolume": core.PersistentVolumes().Informer(), "PersistentVolumeClaim": core.PersistentVolumeClaims().Informer(),
+		"StorageClass": storage.StorageClasses().Informer(), "CSINode": storage.CSINodes().Informer(), "CSIDriver": storage.CSIDrivers().Informer(),
+		"CSIStorageCapacity": storage.CSIStorageCapacities().Informer(), "VolumeAttachment": storage.VolumeAttachments().Informer(),
+	} {
+		if err := informer.GetStore().Replace(byType[kind], ""); err != nil {
+			return err
+		}
 	}
 	return core.Services().Informer().GetStore().Replace(services, "")
 }

@@ -88,6 +88,8 @@ func (p NodeVolumeLimits) Prepare(pod *framework.Pending, cluster *framework.Clu
 				}
 			}
 		}
+		// What a pod there has already is not one more, even on a node that has too many.
+		more := slices.DeleteFunc(slices.Clone(wanted), func(a attached) bool { return !pod.Alike && there[a] })
 		for _, a := range storage.Attachments(n.Name()) {
 			if a.Spec.Source.PersistentVolumeName == nil {
 				continue
@@ -107,7 +109,7 @@ func (p NodeVolumeLimits) Prepare(pod *framework.Pending, cluster *framework.Clu
 		for a := range there {
 			count[a.driver]++
 		}
-		for _, a := range wanted {
+		for _, a := range more {
 			if limit, ok := limits[a.driver]; ok && count[a.driver] > limit {
 				return full
 			}
