@@ -86,7 +86,8 @@ func groups(pod *framework.Pending, all []placement.Judgement) []v1alpha1.NodeGr
 		for _, s := range members[0].Against {
 			verdict := v1alpha1.Verdict{Plugin: s.Plugin, Reason: strings.Join(s.Reasons, ", ")}
 			if s.Plugin == "NodeResourcesFit" {
-				verdict.Detail = nearest(pod, members).String()
+				near := nearest(pod, members)
+				verdict.Detail = near.String() + near.takers()
 			}
 			g.Verdicts = append(g.Verdicts, verdict)
 		}

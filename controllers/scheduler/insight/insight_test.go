@@ -147,3 +147,11 @@ func TestWhatIf(t *testing.T) {
 		}
 	}
 }
+
+func TestVerdictHasNumbers(t *testing.T) {
+	const want = "cpu: asks for 3, 2 of 4 free on half; 2 cpu requested by its 1 pod"
+	got := Explain(pod("p", "3", nil), plugins.All(), cluster(), nil)
+	if !slices.ContainsFunc(got.Groups, func(g v1alpha1.NodeGroup) bool { return g.Verdicts[0].Detail == want }) {
+		t.Errorf("%+v", got.Groups)
+	}
+}

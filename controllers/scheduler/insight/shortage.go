@@ -68,6 +68,21 @@ func (s shortage) String() string {
 	return fmt.Sprintf("%s on %s", strings.Join(parts, "; "), s.node.Name())
 }
 
+// takers says how much is taken of what lacks. It names nobody: who may ask about a pod may not
+// know those of other namespaces.
+func (s shortage) takers() string {
+	var parts []string
+	for _, l := range s.short {
+		if l.used > 0 && l.name != v1.ResourcePods {
+			parts = append(parts, amount(l.name, l.used)+" "+string(l.name))
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %s requested by its %s", strings.Join(parts, " and "), count(len(s.node.Pods), "pod"))
+}
+
 // less says by how much less the pod would fit.
 func (s shortage) less() string {
 	var parts []string
