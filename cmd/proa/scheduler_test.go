@@ -56,10 +56,12 @@ profiles:
   - {name: InterPodAffinity, args: {hardPodAffinityWeight: 5}}
   - {name: VolumeBinding, args: {bindTimeoutSeconds: 60}}
 - schedulerName: packing
+  plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}
   pluginConfig:
   - name: NodeResourcesFit
     args: {ignoredResources: [a/b], scoringStrategy: {type: MostAllocated, resources: [{name: cpu, weight: 3}]}}
   - {name: PodTopologySpread, args: {defaultingType: List}}
+  - {name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu}, {name: a/b}]}}
 `, "--leader-elect-lease-duration=40s")
 	if err != nil {
 		t.Fatal(err)
@@ -72,7 +74,7 @@ profiles:
 	for _, p := range o.Profiles[0].Plugins {
 		plugins = append(plugins, fmt.Sprint(p.Name(), "=", p.Weight))
 	}
-	const want = "NodeUnschedulable=0 NodeName=0 TaintToleration=7 NodeAffinity=0 NodePorts=0 NodeResourcesFit=1 VolumeRestrictions=0 NodeVolumeLimits=0 VolumeBinding=0 VolumeZone=0 PodTopologySpread=1 InterPodAffinity=2 DynamicResources=2 NodeResourcesBalancedAllocation=1"
+	const want = "NodeUnschedulable=0 NodeName=0 TaintToleration=7 NodeAffinity=0 NodePorts=0 NodeResourcesFit=1 VolumeRestrictions=0 NodeVolumeLimits=0 VolumeBinding=0 VolumeZone=0 PodTopologySpread=1 InterPodAffinity=2 DynamicResources=2 NodeResourcesBalancedAllocation=1 NodeDeclaredFeatures=0"
 	if got := strings.Join(plugins, " "); got != want {
 		t.Errorf("plugins\n%s\nwant\n%s", got, want)
 	}
@@ -81,9 +83,11 @@ profiles:
 		args[p.Name()] += fmt.Sprintf(" %+v", p.Plugin)
 	}
 	for name, want := range map[string]string{
-		"NodeResourcesFit":  " {Strategy:{Type: Resources:[] Shape:[]} Ignored:[] IgnoredGroups:[]} {Strategy:{Type:MostAllocated Resources:[{Name:cpu Weight:3}] Shape:[]} Ignored:[a/b] IgnoredGroups:[]}",
-		"PodTopologySpread": " {Defaults:[]} {Defaults:[]}",
-		"VolumeBinding":     " {Timeout:1m0s} {Timeout:0s}",
+		"NodeResourcesFit":                " {Strategy:{Type: Resources:[] Shape:[]} Ignored:[] IgnoredGroups:[]} {Strategy:{Type:MostAllocated Resources:[{Name:cpu Weight:3}] Shape:[]} Ignored:[a/b] IgnoredGroups:[]}",
+		"PodTopologySpread":               " {Defaults:[]} {Defaults:[]}",
+		"DefaultPreemption":               "",
+		"NodeResourcesBalancedAllocation": " {Resources:[]} {Resources:[cpu a/b]}",
+		"VolumeBinding":                   " {Timeout:1m0s} {Timeout:0s}",
 	} {
 		if args[name] != want {
 			t.Errorf("%s is%s, want%s", name, args[name], want)
@@ -95,7 +99,6 @@ profiles:
 func TestSchedulerRefuses(t *testing.T) {
 	profile := func(text string) string { return "profiles: [{" + text + "}]" }
 	for file, want := range map[string][]string{
-		`extenders: [{urlPrefix: "http://x", preemptVerb: preempt}]`:                                                           {"extenders[0].preemptVerb", "preempt", "leave it out"},
 		`extenders: [{urlPrefix: "http://x", prioritizeVerb: rate}]`:                                                           {"extenders[0].weight", "positive"},
 		`extenders: [{urlPrefix: "http://x", bindVerb: b}, {urlPrefix: "http://y", bindVerb: b}]`:                              {"extenders[1].bindVerb", "only one"},
 		`extenders: [{filterVerb: f}]`:                                                                                         {"extenders[0].urlPrefix"},
@@ -118,7 +121,7 @@ func TestSchedulerRefuses(t *testing.T) {
 		profile(`pluginConfig: [{name: PodTopologySpread, args: {defaultingType: List, defaultConstraints: [{maxSkew: 1}]}}]`): {"defaultConstraints[0]", "topologyKey"},
 		profile(`pluginConfig: [{name: DynamicResources, args: {filterTimeout: 0s}}]`):                                         {"filterTimeout", "more than 0"},
 		profile(`pluginConfig: [{name: VolumeBinding, args: {bindTimeoutSeconds: -1}}]`):                                       {"bindTimeoutSeconds: -1"},
-		profile(`pluginConfig: [{name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu, weight: 1}]}}]`):        {"resources", "leave it out"},
+		profile(`pluginConfig: [{name: NodeResourcesBalancedAllocation, args: {resources: [{name: cpu, weight: 2}]}}]`):        {"resources[0].weight", "must be 1"},
 	} {
 		_, _, err := schedulerFrom(t, file)
 		if err == nil {

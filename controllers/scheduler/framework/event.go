@@ -1,6 +1,8 @@
 package framework
 
 import (
+	"slices"
+
 	v1 "k8s.io/api/core/v1"
 )
 
@@ -42,6 +44,8 @@ const (
 	ResourceClaimChanged
 	// PodGroupChanged: a group of pods is new, or needs another number.
 	PodGroupChanged
+	// NodeFeatures: a node declares other features.
+	NodeFeatures
 )
 
 // Event is one change that may make waiting pods schedulable.
@@ -66,11 +70,13 @@ func (e Event) Label() string {
 	case e.Kind&NodeGone != 0:
 		return "NodeDelete"
 	case e.Kind&NodeTaint != 0:
-		return "NodeTaintChange"
+		return "NodeUpdateNodeTaint"
 	case e.Kind&NodeAllocatable != 0:
-		return "NodeAllocatableChange"
+		return "NodeUpdateNodeAllocatable"
 	case e.Kind&NodeLabel != 0:
-		return "NodeLabelChange"
+		return "NodeUpdateNodeLabel"
+	case e.Kind&NodeFeatures != 0:
+		return "NodeUpdateNodeDeclaredFeature"
 	case e.Kind&PodGone != 0:
 		return "AssignedPodDelete"
 	case e.Kind&PodAssigned != 0:
@@ -80,12 +86,12 @@ func (e Event) Label() string {
 	case e.Kind&NamespaceLabel != 0:
 		return "NamespaceUpdate"
 	case e.Kind&PodGroupChanged != 0:
-		return "PodGroupAdd"
+		return "scheduling.k8s.io/PodGroupAdd"
 	case e.Object != nil || e.Old != nil:
 		kind := map[EventKind]string{
-			ClaimChanged: "PersistentVolumeClaim", VolumeChanged: "PersistentVolume", ClassChanged: "StorageClass", CSINodeChanged: "CSINode",
-			CSIDriverChanged: "CSIDriver", CapacityChanged: "CSIStorageCapacity", AttachmentGone: "VolumeAttachment",
-			DeviceClassChanged: "DeviceClass", SliceChanged: "ResourceSlice", ResourceClaimChanged: "ResourceClaim",
+			ClaimChanged: "PersistentVolumeClaim", VolumeChanged: "PersistentVolume", ClassChanged: "storage.k8s.io/StorageClass", CSINodeChanged: "storage.k8s.io/CSINode",
+			CSIDriverChanged: "storage.k8s.io/CSIDriver", CapacityChanged: "storage.k8s.io/CSIStorageCapacity", AttachmentGone: "storage.k8s.io/VolumeAttachment",
+			DeviceClassChanged: "resource.k8s.io/DeviceClass", SliceChanged: "resource.k8s.io/ResourceSlice", ResourceClaimChanged: "resource.k8s.io/ResourceClaim",
 		}[e.Kind]
 		switch {
 		case e.Kind == AttachmentGone, e.Object == nil:
@@ -115,6 +121,9 @@ func NodeEvent(old, node *v1.Node) (e Event, ok bool) {
 	}
 	if old.Spec.Unschedulable != node.Spec.Unschedulable || !equalTaints(old.Spec.Taints, node.Spec.Taints) {
 		e.Kind |= NodeTaint
+	}
+	if !slices.Equal(old.Status.DeclaredFeatures, node.Status.DeclaredFeatures) {
+		e.Kind |= NodeFeatures
 	}
 	return e, e.Kind != 0
 }
