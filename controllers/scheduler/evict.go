@@ -16,7 +16,7 @@ import (
 )
 
 // evictionWriters is for how many pods others are evicted at a time.
-const evictionWriters = 16
+const evictionWriters = 64
 
 // evict has the victims of an attempt end, with the time that they have for it.
 func (s *Scheduler) evict(ctx context.Context, a *attempt) {

@@ -89,11 +89,17 @@ func (*GC) Name() string { return "image-gc" }
 func (g *GC) Run(ctx context.Context) error {
 	ticker := g.o.Clock.NewTicker(g.o.Period)
 	defer ticker.Stop()
-	for {
-		if err := g.Collect(ctx); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Image garbage collection failed")
+	for failed := false; ; {
+		err := g.Collect(ctx)
+		switch {
+		case err == nil || ctx.Err() != nil:
+		case failed:
+			klog.FromContext(ctx).Error(err, "Image garbage collection failed multiple times in a row")
 			g.o.OnFailure("ImageGCFailed", err.Error())
+		default: // no event yet, as upstream: at the start the runtime may not be there
+			klog.FromContext(ctx).Info("Image garbage collection failed once", "err", err)
 		}
+		failed = err != nil
 		select {
 		case <-ctx.Done():
 			return nil

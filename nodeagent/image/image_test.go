@@ -260,3 +260,29 @@ func TestToFree(t *testing.T) {
 		t.Errorf("low above high: got %d", got)
 	}
 }
+
+// TestGCBeforeTheRuntime has no event for the look at the start, but for the next one that fails.
+func TestGCBeforeTheRuntime(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	rt := &absentRuntime{}
+	gc := NewGC(GCOptions{Runtime: rt, Period: time.Millisecond, OnFailure: func(string, string) {
+		if rt.asked != 2 {
+			t.Errorf("an event after %d failures", rt.asked)
+		}
+		cancel()
+	}})
+	if err := gc.Run(ctx); err != nil {
+		t.Error(err)
+	}
+}
+
+type absentRuntime struct {
+	Runtime
+	asked int
+}
+
+func (r *absentRuntime) ListImages(context.Context) ([]*runtimeapi.Image, error) {
+	r.asked++
+	return nil, fmt.Errorf("no runtime, try %d", r.asked)
+}

@@ -14,12 +14,13 @@ import (
 //   - [FAILED] [5.123 seconds]
 //     [sig-cli] Kubectl client … should … [sig-cli, Conformance]
 //
-// without the word where it passed.
+// without the word where it passed; where tests run one at a time, its name comes when it begins.
 type progress struct {
 	out            io.Writer
 	began          time.Time
 	rest           []byte // of a line that is not complete
 	verdict        string // of the test that the next line names
+	named          string // last
 	passed, failed int
 }
 
@@ -38,8 +39,11 @@ func (p *progress) Write(b []byte) (int, error) {
 }
 
 func (p *progress) line(line string) {
+	if strings.HasPrefix(line, "[sig-") {
+		p.named = line
+	}
 	if p.verdict != "" {
-		name, _, _ := strings.Cut(line, " [Conformance]")
+		name, _, _ := strings.Cut(p.named, " [Conformance]")
 		if p.verdict == "passed" {
 			p.passed++
 		} else {

@@ -68,7 +68,7 @@ func TestProgress(t *testing.T) {
 	var out strings.Builder
 	p := newProgress(&out)
 	for _, part := range []string{"Will run 2\n• [1.2", "34 seconds]\n[sig-cli] Kubectl logs [Conformance] [sig-cli]\n/a.go:1\n",
-		"------\n• [FAILED] [5.1 seconds]\n[sig-cli] Kubectl [It] proxy [Conformance]\n"} {
+		"------\n• [FAILED] [5.1 seconds]\n[sig-cli] Kubectl [It] proxy [Conformance]\n", "------\n[sig-apps] Job\n  STEP: a\n• [2.0 seconds]\n------\n"} {
 		if _, err := p.Write([]byte(part)); err != nil {
 			t.Fatal(err)
 		}
@@ -78,7 +78,7 @@ func TestProgress(t *testing.T) {
 		_, line, _ := strings.Cut(line, " s  ")
 		got = append(got, line)
 	}
-	want := []string{"  1 passed   0 failed  passed  [sig-cli] Kubectl logs", "  1 passed   1 failed  FAILED  [sig-cli] Kubectl [It] proxy"}
+	want := []string{"  1 passed   0 failed  passed  [sig-cli] Kubectl logs", "  1 passed   1 failed  FAILED  [sig-cli] Kubectl [It] proxy", "  2 passed   1 failed  passed  [sig-apps] Job"}
 	if strings.Join(got, "|") != strings.Join(want, "|") {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -84,5 +84,19 @@ func (c *cluster) startParts(ctx context.Context, upstream []string) error {
 			return err
 		}
 	}
+	return c.routeToPods(ctx)
+}
+
+// routeToPods lets the API server's proxy reach pods from a machine that is no node.
+func (c *cluster) routeToPods(ctx context.Context) error {
+	for _, m := range c.machines[1:] {
+		pods, err := c.kubectl(ctx, "get", "node", m.Name, "-o", "jsonpath={.spec.podCIDR}")
+		if err != nil {
+			return err
+		}
+		if out, err := c.server.Command(ctx, "ip", "route", "add", string(pods), "via", m.Address).CombinedOutput(); err != nil {
+			return fmt.Errorf("route to the pods of %s: %w: %s", m.Name, err, out)
+		}
+	}
 	return nil
 }
