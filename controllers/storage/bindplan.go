@@ -243,10 +243,15 @@ func reclaim(v *corev1.PersistentVolume) volumePlan {
 	switch v.Spec.PersistentVolumeReclaimPolicy {
 	case corev1.PersistentVolumeReclaimRetain:
 	case corev1.PersistentVolumeReclaimRecycle:
+		if v.Spec.HostPath != nil || v.Spec.NFS != nil { // upstream would empty these
+			return failed("VolumeFailedRecycle", "volumes are not recycled here: empty it, then remove spec.claimRef to make it available")
+		}
 		return failed("VolumeFailedRecycle", "No recycler plugin found for the volume!")
 	case corev1.PersistentVolumeReclaimDelete:
 		provisioner := v.Annotations[volumehelpers.AnnDynamicallyProvisioned]
 		switch {
+		case v.Spec.HostPath != nil && (provisioner == "" || provisioner == "kubernetes.io/host-path"): // upstream would, below its own /tmp
+			return failed("VolumeFailedDelete", fmt.Sprintf("hostPath volumes are not deleted here: remove %s on its node, then delete the volume", v.Spec.HostPath.Path))
 		case strings.HasPrefix(provisioner, "kubernetes.io/"):
 			return failed("VolumeFailedDelete", "no volume plugin matched name: "+provisioner)
 		case provisioner == "" && v.Spec.CSI == nil:

@@ -131,6 +131,7 @@ func TestPlanVolume(t *testing.T) {
 			}
 		})
 	}
+	hostPath := func(v *corev1.PersistentVolume) { v.Spec.HostPath = &corev1.HostPathVolumeSource{Path: "/tmp/v"} }
 	csi := func(v *corev1.PersistentVolume) { v.Spec.CSI = &corev1.CSIPersistentVolumeSource{} }
 	for _, c := range []struct {
 		name  string
@@ -147,6 +148,8 @@ func TestPlanVolume(t *testing.T) {
 		{"kept", released(corev1.PersistentVolumeReclaimRetain, nil), nil, ""},
 		{"deleted outside", released(corev1.PersistentVolumeReclaimDelete, csi), nil, ""},
 		{"cannot delete", released(corev1.PersistentVolumeReclaimDelete, nil), nil, `phase Failed Warning VolumeFailedDelete: error getting deleter volume plugin for volume "v": no deletable volume plugin matched`},
+		{"does not delete", released(corev1.PersistentVolumeReclaimDelete, hostPath), nil, "phase Failed Warning VolumeFailedDelete: hostPath volumes are not deleted here: remove /tmp/v on its node, then delete the volume"},
+		{"does not recycle", released(corev1.PersistentVolumeReclaimRecycle, hostPath), nil, "phase Failed Warning VolumeFailedRecycle: volumes are not recycled here: empty it, then remove spec.claimRef to make it available"},
 		{"cannot recycle", released(corev1.PersistentVolumeReclaimRecycle, nil), nil, "phase Failed Warning VolumeFailedRecycle: No recycler plugin found for the volume!"},
 		{"other mode", testVolume("v", "1Gi", func(v *corev1.PersistentVolume) {
 			referring("u")(v)
