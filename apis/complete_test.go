@@ -32,8 +32,7 @@ func TestComplete(t *testing.T) {
 	}
 	all := map[string]bool{}
 	for gvk, t := range scheme.Scheme.AllKnownTypes() {
-		_, object := t.FieldByName("ObjectMeta")
-		if object && scheme.Scheme.Recognizes(gvk.GroupVersion().WithKind(gvk.Kind+"List")) {
+		if _, object := t.FieldByName("ObjectMeta"); object {
 			all[gvk.GroupVersion().String()+" "+gvk.Kind] = true
 		}
 	}

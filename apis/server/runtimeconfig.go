@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -70,6 +71,12 @@ func enabledAPIs(given map[string]string, kinds []kind.Any, scheme *runtime.Sche
 	if err != nil {
 		return nil, fmt.Errorf("--runtime-config: %w", err)
 	}
+	for _, key := range slices.Sorted(maps.Keys(overrides)) {
+		if on, err := strconv.ParseBool(overrides[key]); (on || err != nil) && !exists(kinds, key) { // no value is true
+			name := strings.TrimPrefix(key, "/")
+			return nil, fmt.Errorf("--runtime-config=%s=%s: there is no %[1]s here: leave it out", name, overrides[key])
+		}
+	}
 	for _, k := range kinds {
 		d := k.Description()
 		gvr := d.GVK.GroupVersion().WithResource(d.Resource)
@@ -81,6 +88,20 @@ func enabledAPIs(given map[string]string, kinds []kind.Any, scheme *runtime.Sche
 		}
 	}
 	return merged, nil
+}
+
+// exists says whether something can be served of group/version or group/version/resource. Other
+// keys, such as api/all, ask for what there is.
+func exists(kinds []kind.Any, key string) bool {
+	if !strings.Contains(key, "/") || strings.HasPrefix(key, "api/") {
+		return true
+	}
+	all := []string{"apiextensions.k8s.io/v1/customresourcedefinitions", "apiregistration.k8s.io/v1/apiservices"}
+	for _, k := range kinds {
+		d := k.Description()
+		all = append(all, d.GVK.Group+"/"+d.GVK.Version+"/"+d.Resource)
+	}
+	return slices.ContainsFunc(all, func(name string) bool { return name == key || strings.HasPrefix(name, key+"/") })
 }
 
 // missingGate is the feature gate that is off and without which a version's kinds are not
