@@ -26,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"proa.dev/proa/controllers/control"
+	"proa.dev/proa/podfacts"
 )
 
 const (
@@ -120,7 +121,7 @@ func (r *DaemonSet) enqueueFor(ctx context.Context, obj client.Object, q control
 	for i := range sets.Items {
 		ds := &sets.Items[i]
 		if node != nil {
-			run, stay := newPlacement(ds, klog.FromContext(ctx)).at(node)
+			run, stay := podfacts.NewDaemonPlacement(ds, klog.FromContext(ctx)).At(node)
 			scheduled := has[ds.UID]
 			if !(run && !scheduled) && !(!stay && scheduled) && !(scheduled && ds.Status.NumberMisscheduled > 0) {
 				continue
@@ -203,7 +204,7 @@ func (r *DaemonSet) state(ctx context.Context, ds *appsv1.DaemonSet, hash string
 		return nil, err
 	}
 	return &daemonState{
-		ds: ds, hash: hash, nodes: nodes, place: newPlacement(ds, klog.FromContext(ctx)), pods: byNode(pods, false), now: r.Clock.Now(),
+		ds: ds, hash: hash, nodes: nodes, place: podfacts.NewDaemonPlacement(ds, klog.FromContext(ctx)), pods: byNode(pods, false), now: r.Clock.Now(),
 	}, nil
 }
 

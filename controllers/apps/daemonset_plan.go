@@ -1,7 +1,6 @@
 package apps
 
 import (
-	"slices"
 	"sort"
 	"strconv"
 	"time"
@@ -10,9 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	schedulinghelpers "k8s.io/component-helpers/scheduling/corev1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
-	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 
 	"proa.dev/proa/controllers/control"
@@ -22,75 +18,10 @@ import (
 // templateGenerationLabel is the label of pods from before revisions had hashes.
 const templateGenerationLabel = "pod-template-generation"
 
-// placement decides where a DaemonSet's pods belong. It is made once per
-// reconciliation.
-type placement struct {
-	nodeName    string
-	affinity    nodeaffinity.RequiredNodeAffinity
-	tolerations []corev1.Toleration
-	logger      klog.Logger
-}
-
-func newPlacement(ds *appsv1.DaemonSet, logger klog.Logger) placement {
-	pod := &corev1.Pod{Spec: *ds.Spec.Template.Spec.DeepCopy()}
-	addDaemonTolerations(&pod.Spec)
-	return placement{
-		nodeName:    pod.Spec.NodeName,
-		affinity:    nodeaffinity.GetRequiredNodeAffinity(pod),
-		tolerations: pod.Spec.Tolerations,
-		logger:      logger,
-	}
-}
-
-// at reports whether a pod should run on the node if there is none, and
-// whether one that is there may stay.
-func (p placement) at(node *corev1.Node) (run, stay bool) {
-	if p.nodeName != "" && p.nodeName != node.Name {
-		return false, false
-	}
-	if ok, err := p.affinity.Match(node); err != nil || !ok {
-		return false, false
-	}
-	untolerated := func(effects ...corev1.TaintEffect) bool {
-		_, found := schedulinghelpers.FindMatchingUntoleratedTaint(p.logger, node.Spec.Taints, p.tolerations, func(t *corev1.Taint) bool {
-			return slices.Contains(effects, t.Effect)
-		}, true)
-		return found
-	}
-	if untolerated(corev1.TaintEffectNoExecute, corev1.TaintEffectNoSchedule) {
-		return false, !untolerated(corev1.TaintEffectNoExecute)
-	}
-	return true, true
-}
-
-// addDaemonTolerations lets a daemon's pods run on nodes in trouble.
-func addDaemonTolerations(spec *corev1.PodSpec) {
-	add := func(key string, effect corev1.TaintEffect) {
-		t := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists, Effect: effect}
-		for i := range spec.Tolerations {
-			if spec.Tolerations[i].MatchToleration(&t) {
-				spec.Tolerations[i] = t
-				return
-			}
-		}
-		spec.Tolerations = append(spec.Tolerations, t)
-	}
-	add(corev1.TaintNodeNotReady, corev1.TaintEffectNoExecute)
-	add(corev1.TaintNodeUnreachable, corev1.TaintEffectNoExecute)
-	add(corev1.TaintNodeDiskPressure, corev1.TaintEffectNoSchedule)
-	add(corev1.TaintNodeMemoryPressure, corev1.TaintEffectNoSchedule)
-	add(corev1.TaintNodePIDPressure, corev1.TaintEffectNoSchedule)
-	add(corev1.TaintNodeUnschedulable, corev1.TaintEffectNoSchedule)
-	if spec.HostNetwork {
-		add(corev1.TaintNodeNetworkUnavailable, corev1.TaintEffectNoSchedule)
-	}
-}
-
 // daemonPod makes the pod for a node. The scheduler binds it: its affinity
 // admits that node only.
 func daemonPod(ds *appsv1.DaemonSet, node, hash string) *corev1.Pod {
 	p := control.PodFromTemplate(&ds.Spec.Template, ds, daemonSetKind)
-	addDaemonTolerations(&p.Spec)
 	if p.Labels == nil {
 		p.Labels = map[string]string{}
 	}
@@ -98,16 +29,7 @@ func daemonPod(ds *appsv1.DaemonSet, node, hash string) *corev1.Pod {
 		p.Labels[templateGenerationLabel] = g
 	}
 	p.Labels[appsv1.DefaultDaemonSetUniqueLabelKey] = hash
-	terms := []corev1.NodeSelectorTerm{{MatchFields: []corev1.NodeSelectorRequirement{{
-		Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node},
-	}}}}
-	if p.Spec.Affinity == nil {
-		p.Spec.Affinity = &corev1.Affinity{}
-	}
-	if p.Spec.Affinity.NodeAffinity == nil {
-		p.Spec.Affinity.NodeAffinity = &corev1.NodeAffinity{}
-	}
-	p.Spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = &corev1.NodeSelector{NodeSelectorTerms: terms}
+	podfacts.MakeDaemon(p, node)
 	return p
 }
 
@@ -182,7 +104,7 @@ type daemonState struct {
 	ds    *appsv1.DaemonSet
 	hash  string
 	nodes []*corev1.Node
-	place placement
+	place podfacts.DaemonPlacement
 	pods  map[string][]*corev1.Pod
 	now   time.Time
 }
@@ -224,7 +146,7 @@ func (s *daemonState) manage() daemonPlan {
 }
 
 func (s *daemonState) manageNode(node *corev1.Node, plan *daemonPlan) {
-	run, stay := s.place.at(node)
+	run, stay := s.place.At(node)
 	pods, exists := s.pods[node.Name]
 	if !stay {
 		for _, p := range pods {
@@ -306,7 +228,7 @@ func (s *daemonState) rollingUpdate() daemonPlan {
 	shouldRun := map[string]bool{}
 	names := sortedKeys(s.pods)
 	for _, node := range s.nodes {
-		if run, _ := s.place.at(node); run {
+		if run, _ := s.place.At(node); run {
 			desired++
 			shouldRun[node.Name] = true
 			if _, ok := s.pods[node.Name]; !ok {
@@ -413,7 +335,7 @@ func (s *daemonState) status(observed bool) appsv1.DaemonSetStatus {
 	st.DesiredNumberScheduled, st.CurrentNumberScheduled, st.NumberMisscheduled = 0, 0, 0
 	st.NumberReady, st.UpdatedNumberScheduled, st.NumberAvailable = 0, 0, 0
 	for _, node := range s.nodes {
-		run, _ := s.place.at(node)
+		run, _ := s.place.At(node)
 		pods := s.pods[node.Name]
 		switch {
 		case !run && len(pods) > 0:
