@@ -22,6 +22,7 @@ func (s *Scheduler) bind(ctx context.Context, a *attempt) {
 	start := s.options.Clock.Now()
 	err := s.assign(ctx, pod, a.node)
 	now := s.options.Clock.Now()
+	s.metrics.passed("Bind", a, err, now.Sub(start))
 	if err == nil {
 		s.mu.Lock()
 		s.core.bindDone(a.item)

@@ -15,6 +15,7 @@ type metrics struct {
 	duration *prometheus.HistogramVec
 	tries    prometheus.Histogram
 	sli      *prometheus.HistogramVec
+	points   *prometheus.HistogramVec
 	// Attempts to make room by evicting others, and how many each evicted.
 	preemptions prometheus.Counter
 	victims     prometheus.Histogram
@@ -48,10 +49,15 @@ func newMetrics(registerer prometheus.Registerer, counts func() (map[string]int,
 	m.victims = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "scheduler_preemption_victims", Help: "Number of selected preemption victims", Buckets: prometheus.ExponentialBuckets(1, 2, 7),
 	})
+	m.points = prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name:    "scheduler_framework_extension_point_duration_seconds",
+		Help:    "Latency for running all plugins of a specific extension point.",
+		Buckets: prometheus.ExponentialBuckets(0.0001, 2, 12),
+	}, []string{"extension_point", "status", "profile"})
 	if registerer == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.attempts, m.duration, m.tries, m.sli, m.preemptions, m.victims, pendingCollector{counts}} {
+	for _, c := range []prometheus.Collector{m.attempts, m.duration, m.tries, m.sli, m.points, m.preemptions, m.victims, pendingCollector{counts}} {
 		if err := registerer.Register(c); err != nil {
 			return nil, err
 		}
@@ -68,6 +74,19 @@ func (m *metrics) attempted(a *attempt, took time.Duration) {
 		m.observe(a, "unschedulable", took)
 		m.preemptions.Inc()
 	}
+}
+
+// passed measures an extension point. The core decides in one go and has no clock, so all that it
+// does, scores and the search for victims too, is Filter; the others are PreBind and Bind.
+func (m *metrics) passed(point string, a *attempt, err error, took time.Duration) {
+	status := "Success"
+	switch {
+	case err != nil:
+		status = "Error"
+	case a.fit != nil:
+		status = "Unschedulable"
+	}
+	m.points.WithLabelValues(point, status, a.item.Pod.Object.Spec.SchedulerName).Observe(took.Seconds())
 }
 
 func (m *metrics) preempted(victims int) { m.victims.Observe(float64(victims)) }

@@ -240,6 +240,7 @@ func (s *Scheduler) loop(ctx context.Context) {
 			s.sleep(ctx, wait)
 			continue
 		}
+		s.metrics.passed("Filter", a, a.err, s.options.Clock.Since(start))
 		for a != nil && a.question != nil {
 			a = s.consult(ctx, a.question)
 		}

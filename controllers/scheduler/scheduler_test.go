@@ -194,6 +194,17 @@ func TestRefusedBinding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	points := map[string]uint64{}
+	for _, f := range families {
+		if f.GetName() == "scheduler_framework_extension_point_duration_seconds" {
+			for _, m := range f.GetMetric() {
+				points[m.GetLabel()[0].GetValue()+" "+m.GetLabel()[2].GetValue()] = m.GetHistogram().GetSampleCount()
+			}
+		}
+	}
+	if points["Filter Success"] != 2 || points["Bind Error"] != 1 {
+		t.Errorf("extension points: %v", points)
+	}
 	got := map[string]float64{}
 	for _, f := range families {
 		if f.GetName() == "scheduler_schedule_attempts_total" || f.GetName() == "scheduler_queue_incoming_pods_total" {

@@ -35,10 +35,12 @@ func (s *Scheduler) bindReserved(ctx context.Context, a *attempt) {
 			name, err = plugins.DynamicResources{}.Name(), s.allocate(ctx, a, plan)
 		}
 		if err != nil {
+			s.metrics.passed("PreBind", a, err, s.options.Clock.Since(start))
 			s.notBound(ctx, a, start, err, fmt.Errorf("running PreBind plugin %q: %w", name, err))
 			return
 		}
 	}
+	s.metrics.passed("PreBind", a, nil, s.options.Clock.Since(start))
 	s.bind(ctx, a)
 }
 
