@@ -95,6 +95,13 @@ profiles:
 	}
 }
 
+func TestSchedulerPreemptionArgs(t *testing.T) {
+	_, o, err := schedulerFrom(t, `profiles: [{pluginConfig: [{name: DefaultPreemption, args: {minCandidateNodesAbsolute: 7}}]}]`)
+	if got := fmt.Sprintf("%+v", o.Profiles); err != nil || !strings.Contains(got, "{Percentage:10 Absolute:7}") {
+		t.Error(got, err)
+	}
+}
+
 // TestSchedulerRefuses: what is not carried out is refused by field, value and way out.
 func TestSchedulerRefuses(t *testing.T) {
 	profile := func(text string) string { return "profiles: [{" + text + "}]" }
@@ -113,6 +120,13 @@ func TestSchedulerRefuses(t *testing.T) {
 		profile(`plugins: {multiPoint: {disabled: [{name: DefaultBinder}]}}`):                                                  {"profiles[0].plugins.multiPoint.disabled", "DefaultBinder"},
 		profile(`plugins: {score: {enabled: [{name: NodeName}]}}`):                                                             {"profiles[0].plugins.score.enabled", "NodeName does not score"},
 		profile(`plugins: {multiPoint: {disabled: [{name: "*"}]}, score: {enabled: [{name: NodeAffinity}]}}`):                  {"NodeAffinity is off in multiPoint"},
+		profile(`plugins: {score: {enabled: [{name: PrioritySort}]}}`):                                                         {"PrioritySort does not score"},
+		profile(`plugins: {score: {disabled: [{name: ImageLocalty}]}}`):                                                        {"plugins.score.disabled", "ImageLocalty"},
+		profile(`plugins: {multiPoint: {disabled: [{name: "*"}], enabled: [{name: DefaultBinder}, {name: PrioritySort}]}}`):    {"SchedulingGates", "cannot be off"},
+		profile(`plugins: {preScore: {disabled: [{name: "*"}]}}`):                                                              {"plugins.preScore.disabled[0].name"},
+		profile(`plugins: {postFilter: {enabled: [{name: DefaultPreemption}]}}`):                                               {"plugins.postFilter.enabled[0].name"},
+		profile(`pluginConfig: [{name: DefaultPreemption, args: {minCandidateNodesPercentage: 101}}]`):                         {"minCandidateNodesPercentage: 101"},
+		profile(`pluginConfig: [{name: DefaultPreemption, args: {minCandidateNodesAbsolute: -1}}]`):                            {"minCandidateNodesAbsolute: -1"},
 		profile(`pluginConfig: [{name: Other, args: {}}]`):                                                                     {"profiles[0].pluginConfig[0]", "Other", "leave it out"},
 		profile(`pluginConfig: [{name: NodeAffinity, args: {addedAffinities: {}}}]`):                                           {"NodeAffinity", "addedAffinities"},
 		profile(`pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: Best}}}]`):                             {"profiles[0].pluginConfig[0]", "scoringStrategy.type: Best"},

@@ -62,12 +62,15 @@ func applyArgs(all []framework.Weighted, c *schedconfig.PluginConfig) error {
 		if err = args(&a); err == nil {
 			plugin, err = dynamicResources(&a)
 		}
-	case "DefaultPreemption": // how many nodes are compared: here all, at the cost of few
-		err = args(&schedconfig.DefaultPreemptionArgs{})
+	case "DefaultPreemption":
+		var a schedconfig.DefaultPreemptionArgs
+		if err = args(&a); err == nil {
+			plugin, err = defaultPreemption(&a)
+		}
 	default:
 		return fmt.Errorf("name: there is no plugin %s with arguments here; leave it out", c.Name)
 	}
-	if err != nil || plugin == nil {
+	if err != nil {
 		return err
 	}
 	i := slices.IndexFunc(all, func(w framework.Weighted) bool { return w.Name() == c.Name })
@@ -203,4 +206,15 @@ func volumeBinding(a *schedconfig.VolumeBindingArgs) (framework.Plugin, error) {
 		return nil, fmt.Errorf("args of VolumeBinding: shape: needs the feature gate StorageCapacityScoring, which is not here; leave it out")
 	}
 	return plugins.VolumeBinding{Timeout: time.Duration(seconds) * time.Second}, nil
+}
+
+func defaultPreemption(a *schedconfig.DefaultPreemptionArgs) (framework.Plugin, error) {
+	p := plugins.DefaultPreemption{Percentage: int(ptr.Deref(a.MinCandidateNodesPercentage, 10)), Absolute: int(ptr.Deref(a.MinCandidateNodesAbsolute, 100))}
+	switch {
+	case p.Percentage < 0 || p.Percentage > 100:
+		return nil, fmt.Errorf("args of DefaultPreemption: minCandidateNodesPercentage: %d: must be from 0 to 100", p.Percentage)
+	case p.Absolute < 0 || p.Absolute == 0 && p.Percentage == 0:
+		return nil, fmt.Errorf("args of DefaultPreemption: minCandidateNodesAbsolute: %d: must be more than 0, or 0 with a minCandidateNodesPercentage", p.Absolute)
+	}
+	return p, nil
 }

@@ -49,6 +49,8 @@ func profilePlugins(all []framework.Weighted, profile *schedconfig.KubeScheduler
 				return fmt.Errorf("plugins.%s.disabled: %s is on for all profiles; turn its feature gate off", set, p.Name)
 			case slices.Contains(words(alwaysOn), p.Name):
 				return fmt.Errorf("plugins.%s.disabled: %s is a part of the scheduler and cannot be off", set, p.Name)
+			case p.Name != "GangScheduling":
+				return fmt.Errorf("plugins.%s.disabled: there is no plugin %s here; leave it out", set, p.Name)
 			}
 		}
 		return nil
@@ -57,15 +59,14 @@ func profilePlugins(all []framework.Weighted, profile *schedconfig.KubeScheduler
 		for _, p := range plugins {
 			w := find(p.Name)
 			switch weight := ptr.Deref(p.Weight, 0); {
-			case w == nil && slices.Contains(words(alwaysOn), p.Name):
-			case w == nil:
+			case w == nil && !slices.Contains(words(alwaysOn), p.Name):
 				return fmt.Errorf("plugins.%s.enabled: there is no plugin %s here; leave it out, or run upstream's kube-scheduler for this profile", set, p.Name)
 			case scores(p.Name):
 				with(w)
 				w.Weight = int64(max(weight, 1)) // upstream's: a weight of 0 is 1
 			case set == "score" || weight != 0:
 				return fmt.Errorf("plugins.%s.enabled: %s does not score; leave it out", set, p.Name)
-			default:
+			case w != nil:
 				with(w)
 			}
 		}
@@ -93,6 +94,14 @@ func profilePlugins(all []framework.Weighted, profile *schedconfig.KubeScheduler
 			return nil, fmt.Errorf("plugins.postFilter.disabled: %s: only DefaultPreemption can be named here; others are on or off as a whole, in multiPoint", p.Name)
 		}
 		off[p.Name] = true
+	}
+	has := func(plugins []schedconfig.Plugin, name string) bool {
+		return slices.ContainsFunc(plugins, func(p schedconfig.Plugin) bool { return p.Name == name })
+	}
+	for _, name := range words(alwaysOn) {
+		if has(sets.MultiPoint.Disabled, "*") && !has(sets.MultiPoint.Enabled, name) {
+			return nil, fmt.Errorf("plugins.multiPoint.disabled: *: %s is a part of the scheduler and cannot be off; name it in enabled", name)
+		}
 	}
 	return slices.DeleteFunc(out, func(w framework.Weighted) bool { return off[w.Name()] }), nil
 }

@@ -117,6 +117,14 @@ type Weighted struct {
 	Weight int64
 }
 
+// Preemptor is a plugin with which victims are looked for.
+type Preemptor interface {
+	Plugin
+	// Candidates is how many nodes with victims are compared at least, of so many where evictions
+	// may help. All are where that costs no more.
+	Candidates(nodes int) int
+}
+
 // Reserver is a plugin that sets something aside when a pod gets a node.
 type Reserver interface {
 	Plugin

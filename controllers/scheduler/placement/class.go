@@ -20,6 +20,7 @@ type class struct {
 	holders  []int     // per relative scorer: feasible nodes with the largest
 	ranking  *buckets
 	groups   *groups // instead of ranking, if some look at all nodes
+	wide     []int64 // what addWide said of the feasible groups
 
 	position uint64
 	seenAt   []uint64 // versions
@@ -148,6 +149,22 @@ func (c *class) total(i int) int64 {
 		sum += s.weight * s.normalize.Apply(c.raw[r][i], c.largest[r])
 	}
 	return sum
+}
+
+// parts are what a feasible node's score is the sum of. Only plugins whose scores are kept as one
+// sum are asked again, about this node.
+func (c *class) parts(i int) []Score {
+	out := make([]Score, 0, len(c.asIs)+len(c.relative)+len(c.wideScorers))
+	for _, s := range c.asIs {
+		out = append(out, Score{s.plugin, s.weight * s.score(c.seen[i])})
+	}
+	for r, s := range c.relative {
+		out = append(out, Score{s.plugin, s.weight * s.normalize.Apply(c.raw[r][i], c.largest[r])})
+	}
+	for k, s := range c.wideScorers {
+		out = append(out, Score{s.plugin, s.weight * c.wide[k*len(c.groups.feasible)+c.groups.of[i].place]})
+	}
+	return out
 }
 
 // rank finds the scales of relative scores and files every feasible node anew.

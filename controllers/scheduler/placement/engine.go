@@ -18,15 +18,15 @@ const leastCells = 1000
 
 // Engine places pods on the nodes of a cluster. It is not safe for concurrent use.
 type Engine struct {
-	plugins  []framework.Weighted
-	situated []framework.Situated
-	cluster  *framework.Cluster
-	random   *rand.Rand
-	maxScore int64
-	classes  map[string]*class
-	uses     uint64
-	devices  bool // the plugin for devices is one of them
-	preempts bool // and that for preemption
+	plugins   []framework.Weighted
+	situated  []framework.Situated
+	cluster   *framework.Cluster
+	random    *rand.Rand
+	maxScore  int64
+	classes   map[string]*class
+	uses      uint64
+	devices   bool                // the plugin for devices is one of them
+	preemptor framework.Preemptor // nil: nobody is evicted
 }
 
 // New returns an engine for the cluster. The random source breaks ties between
@@ -35,7 +35,9 @@ func New(plugins []framework.Weighted, cluster *framework.Cluster, random *rand.
 	e := &Engine{plugins: plugins, cluster: cluster, random: random, classes: map[string]*class{}}
 	for _, p := range plugins {
 		e.devices = e.devices || p.Name() == "DynamicResources"
-		e.preempts = e.preempts || p.Name() == "DefaultPreemption"
+		if preemptor, ok := p.Plugin.(framework.Preemptor); ok {
+			e.preemptor = preemptor
+		}
 		e.maxScore += p.Weight * framework.MaxNodeScore
 		if s, ok := p.Plugin.(framework.Situated); ok {
 			e.situated = append(e.situated, s)
@@ -51,6 +53,8 @@ type Placement struct {
 	Feasible int
 	// Score is the node's, the largest among them.
 	Score int64
+	// Scores are its parts; nil for a pod that names its nodes.
+	Scores []Score
 }
 
 // Shape returns the pod's class key.
@@ -132,7 +136,7 @@ func (e *Engine) PlaceOn(preferred string, pod *framework.Pending, shape string)
 		if !known || !ranking.has(i) {
 			i = ranking.pick(e.random)
 		}
-		return Placement{Node: c.seen[i].Name(), Feasible: ranking.size(), Score: ranking.scoreOf(i)}, nil
+		return Placement{Node: c.seen[i].Name(), Feasible: ranking.size(), Score: ranking.scoreOf(i), Scores: c.parts(i)}, nil
 	}
 	if c.failure == nil || !c.failure.sameFor(pod) {
 		c.failure = e.explain(pod, c.opinions, c.seen, c.verdict)

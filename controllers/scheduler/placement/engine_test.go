@@ -3,6 +3,7 @@ package placement
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -107,6 +108,13 @@ func TestIncremental(t *testing.T) {
 				continue
 			}
 			compare(t, step, engine, p, shape)
+			judged, _ := Judge(plugins.All(), p, cluster)
+			for _, j := range judged {
+				missing := func(s Score) bool { return s.Score != 0 && !slices.Contains(found.Scores, s) }
+				if j.Node.Name() == found.Node && (j.Total != found.Score || slices.ContainsFunc(j.Scores, missing)) {
+					t.Fatalf("step %d: recorded %v, want %v", step, found.Scores, j.Scores)
+				}
+			}
 			if fit != nil {
 				rejected++
 			} else {

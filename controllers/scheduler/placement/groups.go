@@ -28,6 +28,7 @@ type group struct {
 	shelves []shelf           // by absolute score, ascending; none is empty
 	verdict *framework.Status // of the filters that look at all nodes
 	rest    int64             // the sum of all other scores
+	place   int               // in groups.feasible
 }
 
 type shelf struct {

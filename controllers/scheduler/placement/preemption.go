@@ -20,10 +20,6 @@ type Preemption struct {
 	OverBudget int
 }
 
-// wideCandidates is how many nodes are compared for a pod whose fit on one node depends on
-// others: each costs a look at all of them.
-const wideCandidates = 100
-
 // search has what was found on every node for pods of one class and priority.
 type search struct {
 	seen    []*framework.Node
@@ -39,7 +35,7 @@ func (e *Engine) Preempt(pod *framework.Pending, shape string, fit *FitError) *P
 	if fit.PostFilter != "" || fit.Nodes == 0 {
 		return nil // nothing has changed since it was searched
 	}
-	if !e.preempts {
+	if e.preemptor == nil {
 		fit.PostFilter, fit.Deallocation = fit.Deallocation, ""
 		return nil
 	}
@@ -102,16 +98,24 @@ func (c *class) searched(pod *framework.Pending, cluster *framework.Cluster) *se
 	return s
 }
 
-// searchSome looks at nodes until there are enough to choose from, beginning anywhere.
+// searchSome looks at nodes until there are enough to choose from, beginning anywhere. It is for
+// pods whose fit on one node depends on others, so that nothing can be remembered.
 func (e *Engine) searchSome(pod *framework.Pending, o *opinions, nodes []*framework.Node, verdicts []*framework.Status) *search {
 	s := &search{found: make([]*Preemption, len(nodes)), why: make([]*framework.Status, len(nodes))}
 	if len(nodes) == 0 {
 		return s
 	}
+	potential := 0
+	for i, n := range nodes {
+		if helpful(n, verdicts[i]) {
+			potential++
+		}
+	}
+	enough := e.preemptor.Candidates(potential)
 	begin, candidates := e.random.IntN(len(nodes)), 0
 	for k := range nodes {
 		i := (begin + k) % len(nodes)
-		if candidates == wideCandidates {
+		if candidates == enough {
 			break
 		}
 		if helpful(nodes[i], verdicts[i]) {

@@ -26,12 +26,14 @@ type opinions struct {
 }
 
 type scorer struct {
+	plugin    string
 	score     func(*framework.Node) int64
 	weight    int64
 	normalize framework.Normalization
 }
 
 type wideScorer struct {
+	plugin string
 	score  func(feasible []framework.Alike, scores []int64)
 	weight int64
 }
@@ -60,7 +62,7 @@ func prepare(plugins []framework.Weighted, pod *framework.Pending, cluster *fram
 			}
 		}
 		if p.Score != nil && plugin.Weight > 0 {
-			s := scorer{score: p.Score, weight: plugin.Weight, normalize: p.Normalize}
+			s := scorer{plugin: plugin.Name(), score: p.Score, weight: plugin.Weight, normalize: p.Normalize}
 			if p.Normalize == framework.AsIs {
 				o.asIs = append(o.asIs, s)
 			} else {
@@ -74,7 +76,7 @@ func prepare(plugins []framework.Weighted, pod *framework.Pending, cluster *fram
 			o.observers, o.groupers = append(o.observers, p.Observe), append(o.groupers, p.Group)
 		}
 		if p.ScoreAll != nil && plugin.Weight > 0 {
-			o.wideScorers = append(o.wideScorers, wideScorer{score: p.ScoreAll, weight: plugin.Weight})
+			o.wideScorers = append(o.wideScorers, wideScorer{plugin: plugin.Name(), score: p.ScoreAll, weight: plugin.Weight})
 		}
 	}
 	return o
@@ -114,17 +116,20 @@ func (o *opinions) filterInstead(n, instead *framework.Node) *framework.Status {
 }
 
 // addWide adds to totals, parallel to feasible, the scores that depend on all nodes.
-func (o *opinions) addWide(feasible []framework.Alike, totals []int64) {
+// It returns them without weights, those of one scorer after another's.
+func (o *opinions) addWide(feasible []framework.Alike, totals []int64) []int64 {
 	if len(o.wideScorers) == 0 || len(feasible) == 0 {
-		return
+		return nil
 	}
-	scores := make([]int64, len(feasible))
-	for _, s := range o.wideScorers {
+	all := make([]int64, len(o.wideScorers)*len(feasible))
+	for k, s := range o.wideScorers {
+		scores := all[k*len(feasible):][:len(feasible)]
 		s.score(feasible, scores)
 		for i, score := range scores {
 			totals[i] += s.weight * score
 		}
 	}
+	return all
 }
 
 func (o *opinions) absolute(n *framework.Node) (sum int64) {

@@ -87,9 +87,9 @@ func (c *class) weigh() {
 			totals[k] += s.weight * s.normalize.Apply(c.raw[r][g.any()], c.largest[r])
 		}
 	}
-	c.addWide(nodes, totals)
+	c.wide = c.addWide(nodes, totals)
 	for k, g := range feasible {
-		g.rest = totals[k]
+		g.rest, g.place = totals[k], k
 	}
 	c.groups.rank(feasible)
 	if len(feasible) > 0 {
