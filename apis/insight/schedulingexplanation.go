@@ -2,7 +2,6 @@ package insight
 
 import (
 	"context"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
@@ -27,32 +26,12 @@ func schedulingExplanation() *kind.Virtual {
 		Prototype:  &v1alpha1.SchedulingExplanation{},
 		Always:     true,
 		New: func(d *kind.Deps) (rest.Storage, error) {
-			return &explanationsREST{kind.NewTable(explanationColumns()), d}, nil
+			return &explanationsREST{d}, nil
 		},
 	}
 }
 
-func explanationColumns() []kind.Column[*v1alpha1.SchedulingExplanation] {
-	return []kind.Column[*v1alpha1.SchedulingExplanation]{
-		kind.NameColumn[*v1alpha1.SchedulingExplanation](),
-		{Name: "Node", Type: "string", Description: "Where the pod is", Value: func(e *v1alpha1.SchedulingExplanation) any {
-			if e.Node == "" {
-				return "<none>"
-			}
-			return e.Node
-		}},
-		{Name: "Why", Type: "string", Description: "The answer in one sentence", Value: func(e *v1alpha1.SchedulingExplanation) any { return e.Summary }},
-		{Name: "Other Ways Out", Type: "string", Priority: 1, Description: "What else would let a waiting pod run", Value: func(e *v1alpha1.SchedulingExplanation) any {
-			if len(e.WaysOut) < 2 {
-				return ""
-			}
-			return strings.Join(e.WaysOut[1:], "; ")
-		}},
-	}
-}
-
 type explanationsREST struct {
-	rest.TableConvertor
 	d *kind.Deps
 }
 

@@ -751,6 +751,7 @@ func GetOpenAPIDefinitions(ref common.ReferenceCallback) map[string]common.OpenA
 		v1alpha1.NodeChange{}.OpenAPIModelName():                                     schema_proa_apis_insight_v1alpha1_NodeChange(ref),
 		v1alpha1.NodeGroup{}.OpenAPIModelName():                                      schema_proa_apis_insight_v1alpha1_NodeGroup(ref),
 		v1alpha1.NodeSet{}.OpenAPIModelName():                                        schema_proa_apis_insight_v1alpha1_NodeSet(ref),
+		v1alpha1.NodeUse{}.OpenAPIModelName():                                        schema_proa_apis_insight_v1alpha1_NodeUse(ref),
 		v1alpha1.Peaks{}.OpenAPIModelName():                                          schema_proa_apis_insight_v1alpha1_Peaks(ref),
 		v1alpha1.PendingPods{}.OpenAPIModelName():                                    schema_proa_apis_insight_v1alpha1_PendingPods(ref),
 		v1alpha1.PlacedPods{}.OpenAPIModelName():                                     schema_proa_apis_insight_v1alpha1_PlacedPods(ref),
@@ -37146,12 +37147,30 @@ func schema_proa_apis_insight_v1alpha1_Choice(ref common.ReferenceCallback) comm
 							Format:      "int64",
 						},
 					},
+					"scores": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "Scores are its parts. There are none where the pod named its node or extenders chose it.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.PluginScore{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
 				},
 				Required: []string{"time", "feasible", "nodes", "attempts", "score"},
 			},
 		},
 		Dependencies: []string{
-			metav1.Time{}.OpenAPIModelName()},
+			metav1.Time{}.OpenAPIModelName(), v1alpha1.PluginScore{}.OpenAPIModelName()},
 	}
 }
 
@@ -37496,7 +37515,7 @@ func schema_proa_apis_insight_v1alpha1_NodeGroup(ref common.ReferenceCallback) c
 							},
 						},
 						SchemaProps: spec.SchemaProps{
-							Description: "Scores are those of the best node, which is the first of Nodes.",
+							Description: "Scores are those of each of the nodes, if they can take the pod, and Total is their sum.",
 							Type:        []string{"array"},
 							Items: &spec.SchemaOrArray{
 								Schema: &spec.Schema{
@@ -37505,6 +37524,19 @@ func schema_proa_apis_insight_v1alpha1_NodeGroup(ref common.ReferenceCallback) c
 									},
 								},
 							},
+						},
+					},
+					"total": {
+						SchemaProps: spec.SchemaProps{
+							Type:   []string{"integer"},
+							Format: "int64",
+						},
+					},
+					"mixed": {
+						SchemaProps: spec.SchemaProps{
+							Description: "Mixed says that these are all nodes that are worse than those of the first twenty groups: Scores and Total are those of the best of them, which is the first of Nodes.",
+							Type:        []string{"boolean"},
+							Format:      "",
 						},
 					},
 				},
@@ -37588,6 +37620,41 @@ func schema_proa_apis_insight_v1alpha1_NodeSet(ref common.ReferenceCallback) com
 		},
 		Dependencies: []string{
 			corev1.Taint{}.OpenAPIModelName(), resource.Quantity{}.OpenAPIModelName()},
+	}
+}
+
+func schema_proa_apis_insight_v1alpha1_NodeUse(ref common.ReferenceCallback) common.OpenAPIDefinition {
+	return common.OpenAPIDefinition{
+		Schema: spec.Schema{
+			SchemaProps: spec.SchemaProps{
+				Description: "NodeUse is how much of one node is asked for. Before is empty for one that is added, After for one that is removed.",
+				Type:        []string{"object"},
+				Properties: map[string]spec.Schema{
+					"name": {
+						SchemaProps: spec.SchemaProps{
+							Default: "",
+							Type:    []string{"string"},
+							Format:  "",
+						},
+					},
+					"before": {
+						SchemaProps: spec.SchemaProps{
+							Default: map[string]interface{}{},
+							Ref:     ref(v1alpha1.Use{}.OpenAPIModelName()),
+						},
+					},
+					"after": {
+						SchemaProps: spec.SchemaProps{
+							Default: map[string]interface{}{},
+							Ref:     ref(v1alpha1.Use{}.OpenAPIModelName()),
+						},
+					},
+				},
+				Required: []string{"name", "before", "after"},
+			},
+		},
+		Dependencies: []string{
+			v1alpha1.Use{}.OpenAPIModelName()},
 	}
 }
 
@@ -37846,12 +37913,31 @@ func schema_proa_apis_insight_v1alpha1_SchedulingExplanation(ref common.Referenc
 							},
 						},
 						SchemaProps: spec.SchemaProps{
-							Description: "Groups are the nodes as they are now, together where the same is said of them; those that can take the pod first.",
+							Description: "Groups are the nodes as they are now, together where the same is said of them; those that can take the pod first, the best before others.",
 							Type:        []string{"array"},
 							Items: &spec.SchemaOrArray{
 								Schema: &spec.Schema{
 									SchemaProps: spec.SchemaProps{
 										Ref: ref(v1alpha1.NodeGroup{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+					"caveats": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "Caveats say what the answer leaves out, such as extenders, which are not asked.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
 									},
 								},
 							},
@@ -37918,7 +38004,7 @@ func schema_proa_apis_insight_v1alpha1_Use(ref common.ReferenceCallback) common.
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "Use is how much of all nodes is asked for.",
+				Description: "Use is how much of some nodes is asked for.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"nodes": {
@@ -38058,7 +38144,7 @@ func schema_proa_apis_insight_v1alpha1_WhatIfSpec(ref common.ReferenceCallback) 
 	return common.OpenAPIDefinition{
 		Schema: spec.Schema{
 			SchemaProps: spec.SchemaProps{
-				Description: "WhatIfSpec are changes. Those of nodes come first, pods after them in their order.",
+				Description: "WhatIfSpec are changes. Those of nodes come first; then the pods of DaemonSets on added nodes, those that wait already and those that have lost their nodes; then added pods in their order.",
 				Type:        []string{"object"},
 				Properties: map[string]spec.Schema{
 					"pods": {
@@ -38288,11 +38374,54 @@ func schema_proa_apis_insight_v1alpha1_WhatIfStatus(ref common.ReferenceCallback
 							Ref:     ref(v1alpha1.Use{}.OpenAPIModelName()),
 						},
 					},
+					"nodes": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "Nodes are those whose use would change, the first 1,000 by name; MoreNodes counts the rest.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Ref: ref(v1alpha1.NodeUse{}.OpenAPIModelName()),
+									},
+								},
+							},
+						},
+					},
+					"moreNodes": {
+						SchemaProps: spec.SchemaProps{
+							Type:   []string{"integer"},
+							Format: "int32",
+						},
+					},
+					"caveats": {
+						VendorExtensible: spec.VendorExtensible{
+							Extensions: spec.Extensions{
+								"x-kubernetes-list-type": "atomic",
+							},
+						},
+						SchemaProps: spec.SchemaProps{
+							Description: "Caveats say what the answer leaves out, such as extenders, which are not asked.",
+							Type:        []string{"array"},
+							Items: &spec.SchemaOrArray{
+								Schema: &spec.Schema{
+									SchemaProps: spec.SchemaProps{
+										Type:   []string{"string"},
+										Format: "",
+									},
+								},
+							},
+						},
+					},
 				},
 				Required: []string{"before", "after"},
 			},
 		},
 		Dependencies: []string{
-			v1alpha1.BlockedPod{}.OpenAPIModelName(), v1alpha1.PendingPods{}.OpenAPIModelName(), v1alpha1.PlacedPods{}.OpenAPIModelName(), v1alpha1.Use{}.OpenAPIModelName()},
+			v1alpha1.BlockedPod{}.OpenAPIModelName(), v1alpha1.NodeUse{}.OpenAPIModelName(), v1alpha1.PendingPods{}.OpenAPIModelName(), v1alpha1.PlacedPods{}.OpenAPIModelName(), v1alpha1.Use{}.OpenAPIModelName()},
 	}
 }

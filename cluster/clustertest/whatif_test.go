@@ -112,4 +112,23 @@ func TestWhatIfOfWorkloads(t *testing.T) {
 		send("POST", pods+"/"+name+"/eviction", `{apiVersion: policy/v1, kind: Eviction, metadata: {name: `+name+`}}`, nil)
 	}
 	happens("web", map[string]int32{a: 2, c: 1})
+
+	// A new node gets its daemon, which leaves room for one of two pods that wait.
+	const pool = "nodeSelector: {pool: new}"
+	send("DELETE", "/apis/batch/v1/namespaces/default/jobs/job", "{propagationPolicy: Background}", nil)
+	send("POST", apps+"daemonsets", workload("apps/v1", "DaemonSet", "agent", "minReadySeconds: 0", "1", pool+", tolerations: [{operator: Exists}]"), nil)
+	both(apps+"deployments", "late", workload("apps/v1", "Deployment", "late", "replicas: 2", "2", pool), map[string]int32{"": 2})
+	foretold("addNodes: [{labels: {pool: new}, allocatable: {cpu: 4}}]", map[string]int32{"new-1": 2, "": 2}) // and db-1 waits on
+	send("POST", "/api/v1/nodes", `{metadata: {name: new-1, labels: {pool: new}}, status: {capacity: {cpu: 4, pods: 110}}}`, nil)
+	happens("agent", map[string]int32{"new-1": 1})
+	ready := []byte(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`)
+	if _, err := kubernetes.NewForConfigOrDie(api.Config).CoreV1().Nodes().PatchStatus(t.Context(), "new-1", ready); err != nil {
+		t.Fatal(err)
+	}
+	happens("late", map[string]int32{"new-1": 1, "": 1})
+
+	var why v1alpha1.SchedulingExplanation
+	if send("GET", "/apis/insight.proa.dev/v1alpha1/namespaces/default/schedulingexplanations/db-0", "", &why); why.Choice == nil || len(why.Choice.Scores) == 0 {
+		t.Errorf("no scores were recorded: %+v", why.Choice)
+	}
 }

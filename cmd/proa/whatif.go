@@ -135,14 +135,28 @@ func printWhatIf(w io.Writer, s *v1alpha1.WhatIfStatus) error {
 		fmt.Fprintf(out, "%s\twould keep %s from being drained: %s\n", b.Pod, b.Node, b.Reason)
 	}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		part := func(u v1alpha1.Use) string {
-			asked, offered := u.Requested[name], u.Allocatable[name]
-			if offered.IsZero() {
-				return "nothing is offered"
-			}
-			return fmt.Sprintf("%.0f %% of %s", 100*asked.AsApproximateFloat64()/offered.AsApproximateFloat64(), offered.String())
-		}
-		fmt.Fprintf(out, "%s asked for\t%s, before %s\n", name, part(s.After), part(s.Before))
+		fmt.Fprintf(out, "%s asked for\t%s\n", name, useChange(name, s.Before, s.After))
+	}
+	shown := min(len(s.Nodes), 20)
+	for _, n := range s.Nodes[:shown] {
+		fmt.Fprintf(out, "node %s\tcpu %s; memory %s\n", n.Name, useChange(corev1.ResourceCPU, n.Before, n.After), useChange(corev1.ResourceMemory, n.Before, n.After))
+	}
+	if more := len(s.Nodes) - shown + int(s.MoreNodes); more > 0 {
+		fmt.Fprintf(out, "other nodes\t%d would change, too\n", more)
+	}
+	for _, caveat := range s.Caveats {
+		fmt.Fprintf(out, "note\t%s\n", caveat)
 	}
 	return out.Flush()
+}
+
+func useChange(name corev1.ResourceName, before, after v1alpha1.Use) string {
+	part := func(u v1alpha1.Use) string {
+		asked, offered := u.Requested[name], u.Allocatable[name]
+		if offered.IsZero() {
+			return "nothing is offered"
+		}
+		return fmt.Sprintf("%.0f %% of %s", 100*asked.AsApproximateFloat64()/offered.AsApproximateFloat64(), offered.String())
+	}
+	return part(after) + ", before " + part(before)
 }

@@ -130,7 +130,7 @@ func printWaiting(w io.Writer, all []v1alpha1.SchedulingExplanation) error {
 	out := tabwriter.NewWriter(w, 0, 4, 2, ' ', 0)
 	fmt.Fprintln(out, "NAMESPACE\tPOD\tWHY IT WAITS")
 	for i := range all {
-		fmt.Fprintf(out, "%s\t%s\t%s\n", all[i].Namespace, all[i].Name, all[i].Summary)
+		fmt.Fprintf(out, "%s\t%s\t%s\n", all[i].Namespace, all[i].Name, strings.Join(append([]string{all[i].Summary}, all[i].Caveats...), "; "))
 	}
 	return out.Flush()
 }
@@ -143,14 +143,17 @@ func printExplanation(w io.Writer, e *v1alpha1.SchedulingExplanation) error {
 			fmt.Fprintf(out, "  or it %s\n", strings.TrimPrefix(way, "it "))
 		}
 	}
+	if e.Choice != nil && e.Node != "" {
+		fmt.Fprintf(out, "  %s\n", e.Choice.Rating())
+	}
+	for _, caveat := range e.Caveats {
+		fmt.Fprintf(out, "  note: %s\n", caveat)
+	}
 	fmt.Fprintln(out)
 	for _, g := range e.Groups {
-		names := strings.Join(g.Nodes, ", ")
-		if int(g.Count) > len(g.Nodes) {
-			names += fmt.Sprintf(" and %d more", int(g.Count)-len(g.Nodes))
-		}
+		names := g.Names()
 		if len(g.Verdicts) == 0 {
-			fmt.Fprintf(out, "%s\tcan take it now\n", names)
+			fmt.Fprintf(out, "%s\t%s: %s\n", names, g.Verdict(), v1alpha1.Sum(g.Scores))
 		}
 		for i, v := range g.Verdicts {
 			if i > 0 {

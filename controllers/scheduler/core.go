@@ -162,7 +162,7 @@ func (c *core) assume(now time.Time, item *queue.Item, found placement.Placement
 
 // commit tells that a pod is on its node.
 func (c *core) commit(now time.Time, item *queue.Item, found placement.Placement, reserved []framework.Reservation) *attempt {
-	c.choices.add(item.Pod.UID, v1alpha1.Choice{Time: metav1.NewTime(now), Feasible: int32(found.Feasible), Nodes: int32(c.cluster.Len()), Attempts: int32(item.Attempts), Score: found.Score})
+	c.choices.add(item.Pod.UID, v1alpha1.Choice{Time: metav1.NewTime(now), Feasible: int32(found.Feasible), Nodes: int32(c.cluster.Len()), Attempts: int32(item.Attempts), Score: found.Score}, found.Scores)
 	c.assumed[item.Pod.UID] = item
 	c.queue.Event(now, framework.Event{Kind: framework.PodAssigned, Pod: item.Pod.Pod})
 	return &attempt{item: item, node: found.Node, reserved: reserved}

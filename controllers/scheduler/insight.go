@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,13 +33,23 @@ func (s *Scheduler) Explain(ctx context.Context, namespace, name string) (*v1alp
 
 func (s *Scheduler) explain(pod *v1.Pod, cluster *framework.Cluster, choice *v1alpha1.Choice) v1alpha1.SchedulingExplanation {
 	if p := s.core.of(pod); p != nil {
-		return insight.Explain(pod, p.Plugins, cluster, choice)
+		out := insight.Explain(pod, p.Plugins, cluster, choice)
+		if s.extended(pod) {
+			out.Caveats = []string{insight.WithoutExtenders}
+			out.Summary = strings.TrimSuffix(out.Summary, insight.Imminent)
+		}
+		return out
 	}
 	out := insight.Explain(pod, s.options.Profiles[0].Plugins, cluster, choice)
 	if pod.Spec.NodeName == "" {
 		out.Summary, out.WaysOut = "it waits for a scheduler called "+pod.Spec.SchedulerName, nil
 	}
 	return out
+}
+
+// extended tells whether extenders have a say in where a pod goes.
+func (s *Scheduler) extended(pod *v1.Pod) bool {
+	return s.core.askedAboutNodes(pod) || s.core.askedAboutVictims(pod)
 }
 
 // mostShapes is of how many kinds of pods ExplainWaiting says why they wait: each is judged on
@@ -65,7 +77,7 @@ func (s *Scheduler) ExplainWaiting(ctx context.Context, namespace string) []v1al
 	type alike struct {
 		shape, namespace string
 		priority         int32
-		gated            bool
+		gated, extended  bool
 	}
 	known := map[alike]v1alpha1.SchedulingExplanation{}
 	out := make([]v1alpha1.SchedulingExplanation, 0, len(all))
@@ -73,7 +85,7 @@ func (s *Scheduler) ExplainWaiting(ctx context.Context, namespace string) []v1al
 		if ctx.Err() != nil {
 			break
 		}
-		key := alike{s.core.of(pod).shape(framework.NewPending(pod)), pod.Namespace, 0, len(pod.Spec.SchedulingGates) > 0}
+		key := alike{s.core.of(pod).shape(framework.NewPending(pod)), pod.Namespace, 0, len(pod.Spec.SchedulingGates) > 0, s.extended(pod)}
 		if pod.Spec.Priority != nil {
 			key.priority = *pod.Spec.Priority
 		}
@@ -98,6 +110,12 @@ func (s *Scheduler) ExplainWaiting(ctx context.Context, namespace string) []v1al
 func (s *Scheduler) WhatIf(ctx context.Context, namespace string, spec v1alpha1.WhatIfSpec) (v1alpha1.WhatIfStatus, error) {
 	s.mu.Lock()
 	cluster := s.core.cluster.Clone()
+	var waiting []*v1.Pod
+	for uid, pod := range s.core.pending {
+		if _, held := s.core.held.of[uid]; !held {
+			waiting = append(waiting, pod)
+		}
+	}
 	s.mu.Unlock()
 	plugins := func(scheduler string) []framework.Weighted {
 		if p := s.core.profiles[scheduler]; p != nil {
@@ -108,13 +126,30 @@ func (s *Scheduler) WhatIf(ctx context.Context, namespace string, spec v1alpha1.
 		}
 		return nil
 	}
-	return insight.WhatIf(ctx, insight.Question{WhatIfSpec: spec, Namespace: namespace, Plugins: plugins, TemplateOf: s.templates(ctx), PodOf: func(namespace, name string) *v1.Pod {
+	q := insight.Question{WhatIfSpec: spec, Namespace: namespace, Plugins: plugins, TemplateOf: s.templates(ctx), PodOf: func(namespace, name string) *v1.Pod {
 		var pod v1.Pod
 		if s.cache.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &pod) != nil {
 			return nil
 		}
 		return &pod
-	}}, cluster)
+	}}
+	q.Waiting, q.Extended = waiting, s.extended
+	q.DaemonSets = sync.OnceValues(func() ([]appsv1.DaemonSet, error) { return s.daemonSets(ctx) })
+	return insight.WhatIf(ctx, q, cluster)
+}
+
+// daemonSets reads them all; see templates for why not always from the cache.
+func (s *Scheduler) daemonSets(ctx context.Context) (_ []appsv1.DaemonSet, err error) {
+	list := &appsv1.DaemonSetList{}
+	if s.ownCache {
+		list, err = s.client.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{})
+	} else {
+		err = s.cache.List(ctx, list)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return list.Items, nil
 }
 
 // templates reads templates of claims for one question, each once. A scheduler that runs alone asks

@@ -20,9 +20,12 @@ type SchedulingExplanation struct {
 	// Choice is how the node was chosen. It is known for the last placements only.
 	Choice *Choice `json:"choice,omitempty"`
 	// Groups are the nodes as they are now, together where the same is said of them; those that
-	// can take the pod first.
+	// can take the pod first, the best before others.
 	// +listType=atomic
 	Groups []NodeGroup `json:"groups,omitempty"`
+	// Caveats say what the answer leaves out, such as extenders, which are not asked.
+	// +listType=atomic
+	Caveats []string `json:"caveats,omitempty"`
 }
 
 // Choice is how a node was chosen.
@@ -35,6 +38,9 @@ type Choice struct {
 	Attempts int32 `json:"attempts"`
 	// Score is the sum of what plugins gave the node, with their weights.
 	Score int64 `json:"score"`
+	// Scores are its parts. There are none where the pod named its node or extenders chose it.
+	// +listType=atomic
+	Scores []PluginScore `json:"scores,omitempty"`
 }
 
 // PluginScore is what one plugin gives a node: up to 100 times its weight.
@@ -52,9 +58,13 @@ type NodeGroup struct {
 	// Verdicts are the reasons against them; none for nodes that can take the pod.
 	// +listType=atomic
 	Verdicts []Verdict `json:"verdicts,omitempty"`
-	// Scores are those of the best node, which is the first of Nodes.
+	// Scores are those of each of the nodes, if they can take the pod, and Total is their sum.
 	// +listType=atomic
 	Scores []PluginScore `json:"scores,omitempty"`
+	Total  int64         `json:"total,omitempty"`
+	// Mixed says that these are all nodes that are worse than those of the first twenty groups: Scores
+	// and Total are those of the best of them, which is the first of Nodes.
+	Mixed bool `json:"mixed,omitempty"`
 }
 
 // Verdict is why a plugin rejects nodes.

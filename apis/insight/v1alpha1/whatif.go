@@ -17,7 +17,8 @@ type WhatIf struct {
 	Status            WhatIfStatus `json:"status,omitempty"`
 }
 
-// WhatIfSpec are changes. Those of nodes come first, pods after them in their order.
+// WhatIfSpec are changes. Those of nodes come first; then the pods of DaemonSets on added nodes,
+// those that wait already and those that have lost their nodes; then added pods in their order.
 type WhatIfSpec struct {
 	// Pods are added.
 	// +listType=atomic
@@ -92,6 +93,21 @@ type WhatIfStatus struct {
 	// Before and After are how much of the nodes is asked for.
 	Before Use `json:"before"`
 	After  Use `json:"after"`
+	// Nodes are those whose use would change, the first 1,000 by name; MoreNodes counts the rest.
+	// +listType=atomic
+	Nodes     []NodeUse `json:"nodes,omitempty"`
+	MoreNodes int32     `json:"moreNodes,omitempty"`
+	// Caveats say what the answer leaves out, such as extenders, which are not asked.
+	// +listType=atomic
+	Caveats []string `json:"caveats,omitempty"`
+}
+
+// NodeUse is how much of one node is asked for. Before is empty for one that is added, After for
+// one that is removed.
+type NodeUse struct {
+	Name   string `json:"name"`
+	Before Use    `json:"before"`
+	After  Use    `json:"after"`
 }
 
 // PlacedPods are pods of a set on a node.
@@ -116,7 +132,7 @@ type BlockedPod struct {
 	Reason string `json:"reason"`
 }
 
-// Use is how much of all nodes is asked for.
+// Use is how much of some nodes is asked for.
 type Use struct {
 	Nodes int32 `json:"nodes"`
 	Pods  int32 `json:"pods"`

@@ -51,6 +51,11 @@ func (in NodeSet) OpenAPIModelName() string {
 }
 
 // OpenAPIModelName returns the OpenAPI model name for this type.
+func (in NodeUse) OpenAPIModelName() string {
+	return "dev.proa.insight.v1alpha1.NodeUse"
+}
+
+// OpenAPIModelName returns the OpenAPI model name for this type.
 func (in Peaks) OpenAPIModelName() string {
 	return "dev.proa.insight.v1alpha1.Peaks"
 }

@@ -149,9 +149,36 @@ func TestWhatIf(t *testing.T) {
 }
 
 func TestVerdictHasNumbers(t *testing.T) {
-	const want = "cpu: asks for 3, 2 of 4 free on half; 2 cpu requested by its 1 pod"
-	got := Explain(pod("p", "3", nil), plugins.All(), cluster(), nil)
+	const want = "cpu: asks for 3, 400m of 4 free on half; 3600m cpu requested by there (2), c (300m), b (200m), 1 more pod (100m), 1 pod of other namespaces (1)"
+	on := func(name, cpu, namespace string) *v1.Pod {
+		return pod(name, cpu, func(p *v1.Pod) { p.Namespace, p.Spec.NodeName = namespace, "half" })
+	}
+	c := cluster(on("a", "100m", "default"), on("b", "200m", "default"), on("c", "300m", "default"), on("secret", "1", "theirs"))
+	got := Explain(pod("p", "3", nil), plugins.All(), c, nil)
 	if !slices.ContainsFunc(got.Groups, func(g v1alpha1.NodeGroup) bool { return g.Verdicts[0].Detail == want }) {
 		t.Errorf("%+v", got.Groups)
+	}
+}
+
+func TestFeasibleGroupsHaveTheirScores(t *testing.T) {
+	c := framework.NewCluster()
+	c.SetNode(node("small", "500m", nil))
+	for i := range 60 { // in pairs
+		name := fmt.Sprint("n", i)
+		c.SetNode(node(name, "32", nil))
+		c.SetPod(framework.NewPod(pod(name, fmt.Sprint(1+i/2), nil)), name)
+	}
+	all := Explain(pod("p", "1", nil), plugins.All(), c, nil).Groups
+	if len(all) != ranks+2 || !all[ranks].Mixed || all[ranks].Count != 20 || len(all[ranks].Nodes) != named || all[ranks+1].Nodes[0] != "small" {
+		t.Fatalf("%+v", all)
+	}
+	for i, g := range all[:ranks] {
+		var sum int64
+		for _, s := range g.Scores {
+			sum += s.Score
+		}
+		if g.Count != 2 || g.Mixed || sum == 0 || sum != g.Total || g.Total < all[i+1].Total {
+			t.Errorf("group %d: %+v", i, g)
+		}
 	}
 }

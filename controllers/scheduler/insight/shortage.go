@@ -1,6 +1,7 @@
 package insight
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -68,19 +69,61 @@ func (s shortage) String() string {
 	return fmt.Sprintf("%s on %s", strings.Join(parts, "; "), s.node.Name())
 }
 
-// takers says how much is taken of what lacks. It names nobody: who may ask about a pod may not
-// know those of other namespaces.
-func (s shortage) takers() string {
-	var parts []string
+// largest is how many of the pods that take a resource are told by name.
+const largest = 3
+
+// takers says who has taken what lacks. It names pods of one namespace only: who may ask about a pod
+// may not know those of others.
+func (s shortage) takers(namespace string) string {
+	var out strings.Builder
 	for _, l := range s.short {
-		if l.used > 0 && l.name != v1.ResourcePods {
-			parts = append(parts, amount(l.name, l.used)+" "+string(l.name))
+		if l.used == 0 || l.name == v1.ResourcePods {
+			continue
 		}
+		var own, foreign []*framework.Pod
+		for _, p := range s.node.Pods {
+			switch {
+			case l.takenBy(p) == 0:
+			case p.Namespace == namespace:
+				own = append(own, p)
+			default:
+				foreign = append(foreign, p)
+			}
+		}
+		slices.SortFunc(own, func(a, b *framework.Pod) int {
+			return cmp.Or(cmp.Compare(l.takenBy(b), l.takenBy(a)), cmp.Compare(a.Name, b.Name))
+		})
+		var parts []string
+		tell := func(who string, pods ...*framework.Pod) {
+			var sum int64
+			for _, p := range pods {
+				sum += l.takenBy(p)
+			}
+			if sum > 0 {
+				parts = append(parts, fmt.Sprintf("%s (%s)", who, amount(l.name, sum)))
+			}
+		}
+		n := min(largest, len(own))
+		for _, p := range own[:n] {
+			tell(p.Name, p)
+		}
+		tell(count(len(own)-n, "more pod"), own[n:]...)
+		tell(count(len(foreign), "pod")+" of other namespaces", foreign...)
+		fmt.Fprintf(&out, "; %s %s requested by %s", amount(l.name, l.used), l.name, strings.Join(parts, ", "))
 	}
-	if len(parts) == 0 {
-		return ""
+	return out.String()
+}
+
+func (l lack) takenBy(p *framework.Pod) int64 {
+	switch l.name {
+	case v1.ResourceCPU:
+		return p.Requests.MilliCPU
+	case v1.ResourceMemory:
+		return p.Requests.Memory
+	case v1.ResourceEphemeralStorage:
+		return p.Requests.EphemeralStorage
 	}
-	return fmt.Sprintf("; %s requested by its %s", strings.Join(parts, " and "), count(len(s.node.Pods), "pod"))
+	return p.Requests.Scalar[l.name]
 }
 
 // less says by how much less the pod would fit.

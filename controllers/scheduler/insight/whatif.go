@@ -7,9 +7,9 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
@@ -29,6 +29,12 @@ type Question struct {
 	TemplateOf func(namespace, name string) (*resourcev1.ResourceClaimTemplate, error)
 	// Plugins are those of a scheduler's name, nil if it is not ours; "" is the first.
 	Plugins func(scheduler string) []framework.Weighted
+	// Waiting are the pods that are not bound; they are not changed.
+	Waiting []*v1.Pod
+	// DaemonSets returns those of the cluster; nil means that there are none.
+	DaemonSets func() ([]appsv1.DaemonSet, error)
+	// Extended tells whether extenders have a say about a pod; nil means that there are none.
+	Extended func(*v1.Pod) bool
 }
 
 // mostPods is how many pods one question may add: each is placed one after the other. mostNodes
@@ -44,6 +50,7 @@ type trial struct {
 	engines         map[string]*placement.Engine // by scheduler; nil for others' than ours
 	defaultClass    string                       // of claims
 	made            int                          // pods and nodes, for their names
+	added           []*v1.Node
 	status          v1alpha1.WhatIfStatus
 	placed          map[v1alpha1.PlacedPods]int32
 	pending         map[v1alpha1.PendingPods]int32
@@ -71,12 +78,15 @@ func WhatIf(ctx context.Context, q Question, cluster *framework.Cluster) (v1alph
 type newcomer struct {
 	set string
 	pod *v1.Pod
+	// exists: the pod is one of the cluster, and has its claims already.
+	exists bool
 }
 
 // run answers the question, unless one more gang has failed.
 func (t *trial) run(ctx context.Context) (again bool, err error) {
-	t.status.Before, t.defaultClass = use(t.cluster), t.cluster.Storage().DefaultClass()
-	all, err := t.newcomers()
+	before := loads(t.cluster)
+	t.defaultClass = t.cluster.Storage().DefaultClass()
+	all, err := t.newcomers(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -88,7 +98,7 @@ func (t *trial) run(ctx context.Context) (again bool, err error) {
 		if ctx.Err() != nil {
 			return false, ctx.Err() // nobody waits for the answer
 		}
-		node, reason := t.place(n.pod)
+		node, reason := t.place(n.pod, n.exists)
 		if node != "" {
 			t.placed[v1alpha1.PlacedPods{Pods: n.set, Node: node}]++
 			continue
@@ -106,6 +116,7 @@ func (t *trial) run(ctx context.Context) (again bool, err error) {
 		}
 	}
 	t.finish()
+	t.compare(before, loads(t.cluster))
 	return false, nil
 }
 
@@ -113,16 +124,23 @@ func (t *trial) placesGangs(pod *v1.Pod) bool {
 	return slices.ContainsFunc(t.Plugins(pod.Spec.SchedulerName), func(w framework.Weighted) bool { return w.Name() == "GangScheduling" })
 }
 
-// newcomers changes the nodes, and returns the pods that leave them and those that are added.
-func (t *trial) newcomers() (all []newcomer, err error) {
+// newcomers changes the nodes, and returns the pods that this moves and those that are added.
+func (t *trial) newcomers(ctx context.Context) (all []newcomer, err error) {
+	waiting := t.waiting() // before those that are expected on a removed node count twice
 	homeless, err := t.changeNodes()
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(homeless, func(a, b *v1.Pod) int { return cmp.Compare(corev1helpers.PodPriority(b), corev1helpers.PodPriority(a)) })
-	for _, p := range homeless {
-		all = append(all, newcomer{p.Namespace + "/" + p.Name, p})
+	if all, err = t.daemons(ctx); err != nil {
+		return nil, err
 	}
+	all = append(all, waiting...)
+	for _, p := range homeless {
+		all = append(all, newcomer{set: p.Namespace + "/" + p.Name, pod: p})
+	}
+	slices.SortStableFunc(all, func(a, b newcomer) int {
+		return cmp.Compare(corev1helpers.PodPriority(b.pod), corev1helpers.PodPriority(a.pod))
+	})
 	total := 0
 	for i := range t.Pods {
 		set := t.Pods[i].DeepCopy()
@@ -139,7 +157,7 @@ func (t *trial) newcomers() (all []newcomer, err error) {
 			pod := &v1.Pod{ObjectMeta: set.Template.ObjectMeta, Spec: set.Template.Spec} // they share what it points to
 			t.made++
 			pod.Name, pod.UID = fmt.Sprintf("%s-%d", set.Name, t.made), types.UID(fmt.Sprintf("what-if-%d", t.made))
-			all = append(all, newcomer{set.Name, pod})
+			all = append(all, newcomer{set: set.Name, pod: pod})
 		}
 	}
 	return all, nil
@@ -157,6 +175,12 @@ func (t *trial) engine(scheduler string) *placement.Engine {
 	return e
 }
 
+func (t *trial) caveat(text string) {
+	if !slices.Contains(t.status.Caveats, text) {
+		t.status.Caveats = append(t.status.Caveats, text)
+	}
+}
+
 func (t *trial) wait(set, reason string) {
 	key := v1alpha1.PendingPods{Pods: set, Reason: reason}
 	if t.pending[key]++; t.pending[key] == 1 {
@@ -165,7 +189,7 @@ func (t *trial) wait(set, reason string) {
 }
 
 // place does what the scheduler would do with a pod; it returns its node, or why it waits.
-func (t *trial) place(pod *v1.Pod) (node, reason string) {
+func (t *trial) place(pod *v1.Pod, exists bool) (node, reason string) {
 	engine := t.engine(pod.Spec.SchedulerName)
 	switch group, _ := framework.GroupOf(pod); {
 	case engine == nil:
@@ -175,9 +199,14 @@ func (t *trial) place(pod *v1.Pod) (node, reason string) {
 	case t.failed[group] != "":
 		return "", t.failed[group]
 	}
-	t.claimVolumes(pod)
-	if err := t.claimDevices(pod); err != nil {
-		return "", err.Error()
+	if t.Extended != nil && t.Extended(pod) {
+		t.caveat(WithoutExtenders)
+	}
+	if !exists {
+		t.claimVolumes(pod)
+		if err := t.claimDevices(pod); err != nil {
+			return "", err.Error()
+		}
 	}
 	pending := framework.NewPending(pod)
 	shape := engine.Shape(pending)
@@ -220,24 +249,4 @@ func (t *trial) finish() {
 		key.Count = n
 		t.status.Pending = append(t.status.Pending, key)
 	}
-	t.status.After = use(t.cluster)
-}
-
-// use sums up what all nodes offer and their pods ask for.
-func use(cluster *framework.Cluster) v1alpha1.Use {
-	var requested, offered framework.Resources
-	var out v1alpha1.Use
-	cluster.Each(func(n *framework.Node) {
-		out.Nodes++
-		out.Pods += int32(len(n.Pods))
-		requested, offered = requested.Plus(n.Requested, 1), offered.Plus(n.Allocatable, 1)
-	})
-	list := func(r framework.Resources) v1.ResourceList {
-		return v1.ResourceList{
-			v1.ResourceCPU:    *resource.NewMilliQuantity(r.MilliCPU, resource.DecimalSI),
-			v1.ResourceMemory: *resource.NewQuantity(r.Memory, resource.BinarySI),
-		}
-	}
-	out.Requested, out.Allocatable = list(requested), list(offered)
-	return out
 }

@@ -41,7 +41,9 @@ func (t *trial) changeNodes() (homeless []*v1.Pod, err error) {
 		for range count {
 			t.made++
 			name := fmt.Sprintf("new-%d", t.made)
-			t.cluster.SetNode(newNode(name, like, set))
+			node := newNode(name, like, set)
+			t.added = append(t.added, node)
+			t.cluster.SetNode(node)
 			if like != nil {
 				t.equip(name, like.Name)
 			}
@@ -67,10 +69,7 @@ func (t *trial) changeNodes() (homeless []*v1.Pod, err error) {
 			t.cluster.SetNode(object)
 		}
 	}
-	for _, name := range t.DrainNodes {
-		n, _ := find("drainNodes", 0, name)
-		homeless = append(homeless, t.drain(n)...)
-	}
+	homeless = t.drain()
 	for i, name := range t.RemoveNodes {
 		n, err := find("removeNodes", i, name)
 		if err != nil {
@@ -87,27 +86,41 @@ func (t *trial) changeNodes() (homeless []*v1.Pod, err error) {
 	return homeless, nil
 }
 
-// drain evicts a node's pods as kubectl does it without further flags but --ignore-daemonsets.
-func (t *trial) drain(n *framework.Node) (homeless []*v1.Pod) {
-	over := t.cluster.OverBudget(n.Pods)
-	for i, p := range n.Pods {
-		pod, reason := t.PodOf(p.Namespace, p.Name), ""
-		switch {
-		case pod == nil, p.Nominated, p.Terminating, owner(pod) == "DaemonSet", owner(pod) == "Node":
-			continue
-		case owner(pod) == "":
-			reason = "no controller would make it anew (--force)"
-		case slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.EmptyDir != nil }):
-			reason = "it has local data in an emptyDir (--delete-emptydir-data)"
-		case over[i]:
-			reason = "its PodDisruptionBudget does not allow it now"
-		}
-		if reason != "" {
-			t.status.Blocked = append(t.status.Blocked, v1alpha1.BlockedPod{Pod: p.Namespace + "/" + p.Name, Node: n.Name(), Reason: reason})
+// drain evicts the pods of all drained nodes as kubectl does it without further flags but
+// --ignore-daemonsets. They share their budgets, of which those that stay anyway use nothing.
+func (t *trial) drain() (homeless []*v1.Pod) {
+	block := func(p *framework.Pod, reason string) {
+		node, _ := t.cluster.NodeOf(p.UID)
+		t.status.Blocked = append(t.status.Blocked, v1alpha1.BlockedPod{Pod: p.Namespace + "/" + p.Name, Node: node, Reason: reason})
+	}
+	var going []*framework.Pod
+	var objects []*v1.Pod
+	done := map[string]bool{}
+	for _, name := range t.DrainNodes {
+		if done[name] {
 			continue
 		}
-		t.cluster.RemovePod(p.UID)
-		homeless = append(homeless, again(pod))
+		done[name] = true
+		i, _ := t.cluster.Index(name)
+		for _, p := range t.cluster.At(i).Pods {
+			switch pod := t.PodOf(p.Namespace, p.Name); {
+			case pod == nil, p.Nominated, p.Terminating, owner(pod) == "DaemonSet", owner(pod) == "Node":
+			case owner(pod) == "":
+				block(p, "no controller would make it anew (--force)")
+			case slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.EmptyDir != nil }):
+				block(p, "it has local data in an emptyDir (--delete-emptydir-data)")
+			default:
+				going, objects = append(going, p), append(objects, pod)
+			}
+		}
+	}
+	for i, over := range t.cluster.OverBudget(going) {
+		if over {
+			block(going[i], "its PodDisruptionBudget does not allow it now")
+			continue
+		}
+		t.cluster.RemovePod(going[i].UID)
+		homeless = append(homeless, again(objects[i]))
 	}
 	return homeless
 }
